@@ -1,5 +1,6 @@
-// clang keeps the templates that a precompiled header instantiates. This function is never called: it names what most
-// users of nlohmann/json need, which saves each of their units about three seconds.
+// clang keeps the templates that a precompiled header instantiates. This function is never called:
+// it names what most users of nlohmann/json need, which saves each of their units about three
+// seconds.
 
 #pragma once
 

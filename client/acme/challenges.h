@@ -18,7 +18,8 @@ inline constexpr std::size_t challenges_per_minute = 300;     // of one subscrib
 class ValidationQueue {
  public:
   void add(const std::string& subscriber, std::uint64_t at_node);
-  // The next that may begin. It is under way until finish(). Drops those that are not wanted any more.
+  // The next that may begin. It is under way until finish(). Drops those that are not wanted any
+  // more.
   std::optional<std::uint64_t> take(std::uint64_t now_ms,
                                     const std::function<bool(std::uint64_t)>& is_wanted);
   void finish(const std::string& subscriber);

@@ -1,4 +1,5 @@
-// The ACME server (RFC 8555, RFC 9773) without sockets, threads or clocks: docs/protocol/acme-front-end.md.
+// The ACME server (RFC 8555, RFC 9773) without sockets, threads or clocks:
+// docs/protocol/acme-front-end.md.
 //
 //   QUORATE_TRY(const auto store, Store::open(folder));
 //   Core core(config, *store, entropy);
@@ -77,12 +78,14 @@ struct Root {
 
 // Events.
 
-// Gets exactly one Respond. `request.peer` is the caller's address. For HEAD the server drops the body.
+// Gets exactly one Respond. `request.peer` is the caller's address. For HEAD the server drops the
+// body.
 struct Requested {
   HttpCallId http_call;
   http::Request request;
 };
-// For each root as soon as it is known, best before the first request; and whenever any of it changes.
+// For each root as soon as it is known, best before the first request; and whenever any of it
+// changes.
 struct RootKnown {
   Root root;
 };

@@ -5,7 +5,8 @@
 namespace quorate::front_end {
 namespace {
 
-// The driver says by itself when a node is silent. The core's own timer is for a driver that doesn't.
+// The driver says by itself when a node is silent. The core's own timer is for a driver that
+// doesn't.
 constexpr std::uint64_t call_slack_ms = 1'000;
 constexpr std::uint64_t minute_ms = 60'000;
 constexpr std::uint64_t between_sweeps_ms = 20;

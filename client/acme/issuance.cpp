@@ -188,8 +188,9 @@ void Engine::on_signature(std::uint64_t number, ByteView signature) {
   end_issuance(number, documents().order(*order));
 }
 
-// The evidence of a large order has no room for all witnesses, so others take the place of those that
-// failed. The statement stays the same. Whether a node that failed for the first time was replaced.
+// The evidence of a large order has no room for all witnesses, so others take the place of those
+// that failed. The statement stays the same. Whether a node that failed for the first time was
+// replaced.
 bool Engine::replace_validations(Issuance& issuance, const std::vector<NodeFailure>& failed) {
   const std::size_t known = issuance.failures.size();
   for (const NodeFailure& response : failed) ++issuance.failures[response.node];

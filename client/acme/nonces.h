@@ -1,5 +1,5 @@
-// Anti-replay nonces (RFC 8555 section 6.5). A nonce is a time, random bytes and a MAC, so giving one
-// out costs no memory. Only spent ones are kept, for the hour in which they would serve.
+// Anti-replay nonces (RFC 8555 section 6.5). A nonce is a time, random bytes and a MAC, so giving
+// one out costs no memory. Only spent ones are kept, for the hour in which they would serve.
 
 #pragma once
 

@@ -35,8 +35,8 @@ Json document(const Problem& problem);
 std::string shown_detail(std::string_view detail);
 
 enum class Phase { before_finalize, finalize };
-// What most of them said decides the type. The detail names those that did `others_message`, and then each of
-// the others with its reason, those that say the same together.
+// What most of them said decides the type. The detail names those that did `others_message`, and
+// then each of the others with its reason, those that say the same together.
 Problem problem_of(const std::vector<NodeFailure>& nodes, Phase phase,
                    const std::vector<std::string>& others = {},
                    std::string_view others_message = {});

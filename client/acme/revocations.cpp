@@ -56,7 +56,8 @@ std::vector<std::string> Engine::profiles_to_try(const Root& root, ByteView seri
 Reply Engine::revoke(const Post& post) {
   const Result<acme::Revocation> revocation = acme::read_revocation(post.jws.payload);
   if (!revocation) return refusal_to_revoke(revocation.error());
-  // It is kept as it came, and takes others' room in the timer's answer. Base64url, twice, gives 16/9.
+  // It is kept as it came, and takes others' room in the timer's answer. Base64url, twice, gives
+  // 16/9.
   if (post.jws.text.size() > revocation->der.size() * 16 / 9 + around_certificate_bytes) {
     return malformed("the request is much longer than its certificate needs");
   }

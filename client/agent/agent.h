@@ -20,8 +20,9 @@ namespace quorate::agent {
 
 // The actions that the agent's core asks for, and their results.
 //
-// A signature takes two jobs, each with its own time limit. The first makes the request, for which a
-// person may have to touch a key. The second sends it to the quorum, and can be repeated unattended.
+// A signature takes two jobs, each with its own time limit. The first makes the request, for which
+// a person may have to touch a key. The second sends it to the quorum, and can be repeated
+// unattended.
 
 using ConnectionId = std::uint64_t;  // from 1, never used again
 // A connection has one job at most, under its own id. The certificate for logins is everybody's.

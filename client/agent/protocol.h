@@ -73,8 +73,8 @@ struct CertificateParams {  // `ssh-keygen -U -s`
 };
 using Params = std::variant<LoginParams, FileParams, CertificateParams>;
 
-// A FileParams or CertificateParams from which exactly `data` follows. Else `malformed`, with words for
-// whoever ran ssh-keygen.
+// A FileParams or CertificateParams from which exactly `data` follows. Else `malformed`, with words
+// for whoever ran ssh-keygen.
 Result<Params> read_params(ByteView data, const ssh::PublicKey& root);
 
 // An SSHSIG in a namespace by which people ask, approve or administer: `quorate-…`.

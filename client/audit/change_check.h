@@ -28,8 +28,8 @@ class ChangeCheck {
  public:
   explicit ChangeCheck(SeenChanges seen = {}) : seen_(std::move(seen)) {}
 
-  // Takes every approval of every ledger. A finding names the ledger with the lowest number, so its id
-  // does not depend on which was read first.
+  // Takes every approval of every ledger. A finding names the ledger with the lowest number, so its
+  // id does not depend on which was read first.
   void take(const std::string& node, const Approved& approved, std::uint32_t ledger);
   // `pulled_s` is a time after which the ledger of some signer of every change was pulled.
   std::vector<Finding> findings(std::uint64_t pulled_s) const;

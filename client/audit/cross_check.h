@@ -1,12 +1,12 @@
 // Compares ledgers with each other: what was approved stands in the ledgers of a threshold of the
 // members of its epoch, as the same request for the same document; and clocks agree.
 //
-// A request with too few approvals is *disputed* if, by their own word, so many members refused it that
-// the rest could not have signed, or if it is for a certificate and any member refused it. That is no
-// proof, since a member can sign and record a refusal. So such requests are reported apart, and a
-// certificate among them is a finding while it could be used.
-// Silence alone is never taken for a refusal: a member that was not asked can't be told from one that
-// signed without writing it down.
+// A request with too few approvals is *disputed* if, by their own word, so many members refused it
+// that the rest could not have signed, or if it is for a certificate and any member refused it.
+// That is no proof, since a member can sign and record a refusal. So such requests are reported
+// apart, and a certificate among them is a finding while it could be used.
+// Silence alone is never taken for a refusal: a member that was not asked can't be told from one
+// that signed without writing it down.
 
 #pragma once
 
@@ -75,7 +75,8 @@ struct Unsettled {
   std::size_t needed;
 };
 
-// A request that too few approved. It was not signed, unless a member that says it refused has lied.
+// A request that too few approved. It was not signed, unless a member that says it refused has
+// lied.
 struct Disputed {
   Hash request_id;
   std::string root;
@@ -97,21 +98,22 @@ struct CrossReport {
   containers::Sorted<Finding> findings;  // by kind; all three by request
   containers::Sorted<Unsettled> unsettled;
   containers::Sorted<Disputed> refused;
-  // The subjects of the first `too_few_ledgers` findings whose certificates could be used. Those that
-  // a retired node may have approved are left out, since they are probably in honest use.
+  // The subjects of the first `too_few_ledgers` findings whose certificates could be used. Those
+  // that a retired node may have approved are left out, since they are probably in honest use.
   std::set<std::string> revocable;
   std::uint64_t settled = 0;         // requests that stand in enough ledgers
   std::uint64_t unknown_roots = 0;   // requests of roots that are not among `roots`
   std::uint64_t unknown_epochs = 0;  // and of epochs that are not
 };
 
-// Whether what was approved is a certificate that has neither ended nor been revoked. `statement` is null
-// if it was erased.
+// Whether what was approved is a certificate that has neither ended nor been revoked. `statement`
+// is null if it was erased.
 using IsUsable = std::function<bool(const Approved& approved, const Bytes* statement)>;
 
-// `roots`: those that this auditor trusts, a record for each epoch; of others nobody knows the threshold.
-// `retired`: nodes whose ledgers may never be pulled again, so that no request waits for them.
-// Decisions of a ledger that is no witness are passed over. Fails with `io` if there is no room.
+// `roots`: those that this auditor trusts, a record for each epoch; of others nobody knows the
+// threshold. `retired`: nodes whose ledgers may never be pulled again, so that no request waits for
+// them. Decisions of a ledger that is no witness are passed over. Fails with `io` if there is no
+// room.
 Result<CrossReport> cross_check(const std::vector<LedgerSource>& sources,
                                 const Decisions& decisions,
                                 const std::vector<ceremony::EpochRecord>& roots,
@@ -121,8 +123,8 @@ Result<CrossReport> cross_check(const std::vector<LedgerSource>& sources,
 // Counts the approvals of one request by the members and the threshold of their epoch.
 //
 // A node writes an approval down once, and signs on it again for as long as the request lives, also
-// in later epochs. So an approval counts in the epoch that it names and in every later one that began
-// before the request ended, wherever its node is a member.
+// in later epochs. So an approval counts in the epoch that it names and in every later one that
+// began before the request ended, wherever its node is a member.
 
 struct Approval {
   ed25519::Point node;
@@ -140,8 +142,9 @@ struct EpochCount {
 // The records of one root, by epoch.
 using Epochs = std::multimap<std::uint64_t, const ceremony::EpochRecord*>;
 
-// The count of the first epoch in which they are enough; else one for each epoch in which the request
-// may have been signed, the one that lacks least first. None where no approval names a known epoch.
+// The count of the first epoch in which they are enough; else one for each epoch in which the
+// request may have been signed, the one that lacks least first. None where no approval names a
+// known epoch.
 std::vector<EpochCount> count_approvals(const Epochs& epochs,
                                         const std::vector<Approval>& approvals);
 

@@ -34,8 +34,8 @@ Result<TextHead> head_of(ByteView entry) {
   return TextHead{salt, size};
 }
 
-// Calls `on_text` with the hash and the bytes of each text that is there in whole. Returns where the
-// last of them ends.
+// Calls `on_text` with the hash and the bytes of each text that is there in whole. Returns where
+// the last of them ends.
 template <typename Take>
 std::size_t hash_whole_texts(ByteView stretch, const Take& on_text) {
   ByteView rest = stretch;

@@ -2,8 +2,9 @@
 // evidence. And the statements of certificates that were approved, by their request ids, and the
 // profiles that allowed them, by their hashes, as far as nodes keep them.
 //
-// The texts of a replica stay on disk, and so does their index where it is large. Looking them up in
-// the order of their records is the quickest. Memory holds those that were found since release():
+// The texts of a replica stay on disk, and so does their index where it is large. Looking them up
+// in the order of their records is the quickest. Memory holds those that were found since
+// release():
 //
 //   QUORATE_TRY(Texts texts, Texts::open(replica, replica.room()));
 //   for (each record) {
@@ -30,8 +31,8 @@ class Texts {
   // whether that was the file's fault, or there was no room for the index.
   static Result<Texts> open(const LedgerCopy& ledger_copy, const containers::Capacity& capacity);
   static bool is_damaged(const LedgerCopy& ledger_copy);
-  // For whoever looks them up in the order of the file, from this offset on. It makes the index only once
-  // a text is not among the next ones. The replica must outlive it.
+  // For whoever looks them up in the order of the file, from this offset on. It makes the index
+  // only once a text is not among the next ones. The replica must outlive it.
   static Result<Texts> open_in_order(const LedgerCopy& ledger_copy, std::uint64_t offset);
 
   // These stay in memory.
@@ -51,7 +52,8 @@ class Texts {
   };
   std::vector<ByteRange> stretches_found() const;
 
-  // Frees what find() has read. Fails with `io` if it could not read one, and so took it for erased.
+  // Frees what find() has read. Fails with `io` if it could not read one, and so took it for
+  // erased.
   Status release();
 
  private:

@@ -202,8 +202,8 @@ Status LedgerCopy::drop_progress() {
   return open_at({mark_.leaves_bytes, mark_.texts_bytes});
 }
 
-// An older client may have pulled since, or begun to, in other pages. Then the checkpoint is another,
-// or other texts stand at that place.
+// An older client may have pulled since, or begun to, in other pages. Then the checkpoint is
+// another, or other texts stand at that place.
 Result<std::string> LedgerCopy::progress_text(const FileSizes& ends) const {
   const std::uint64_t tail = std::min<std::uint64_t>(ends.texts, 4096);
   QUORATE_TRY(const home::FileReader texts, home::FileReader::open(texts_file(), 0));

@@ -97,13 +97,13 @@ class LedgerCopy {
   // For temporary files, which may be as large as the copies: on their disk.
   containers::Capacity room() const { return {folder_.string()}; }
 
-  // Before the first append(): takes up what a pull left that broke off, as far as it was noted, and
-  // returns the tree with those leaves. None if there is no such rest, or it has changed since.
+  // Before the first append(): takes up what a pull left that broke off, as far as it was noted,
+  // and returns the tree with those leaves. None if there is no such rest, or it has changed since.
   std::optional<Frontier> resume();
   // The first call cuts off what was not resumed.
   Status append(const NewLeaves& grown);
-  // For reading the files as far as they are appended, on any thread. `frontier` is the tree of those
-  // leaves. It is valid until something is cut off.
+  // For reading the files as far as they are appended, on any thread. `frontier` is the tree of
+  // those leaves. It is valid until something is cut off.
   LedgerCopy snapshot(Frontier frontier) const;
   // Makes what append() has taken whole durable, for resume(). Also after append() has failed.
   Status note_progress();
@@ -171,7 +171,8 @@ class Receipts {
   void want(const Finding& finding);
   // Reads the leaves once, if any is wanted. After a failure there are no proofs.
   Status read();
-  // Adds `record NODE INDEX` and `receipt NODE INDEX`, in hex, for those of its records that were read.
+  // Adds `record NODE INDEX` and `receipt NODE INDEX`, in hex, for those of its records that were
+  // read.
   void add_to(Finding& finding) const;
 
  private:

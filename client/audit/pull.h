@@ -107,10 +107,12 @@ class Pull {
   bool has_ended() const { return stage_ == Stage::ended; }
 
   // The answer to an ask of next(). Fails, and ends the pull, with `malformed`, `too_large`,
-  // `signature_invalid` where it can't be read: that proves nothing, and the next pull may try again.
+  // `signature_invalid` where it can't be read: that proves nothing, and the next pull may try
+  // again.
   Result<NewLeaves> take(const HistoryCall& call, Page page);
   // The node refused what next() said. It may be that its ledger does not reach so far any more:
-  // then it is asked for its checkpoint alone. Otherwise this, or the next take(), fails with `reason`.
+  // then it is asked for its checkpoint alone. Otherwise this, or the next take(), fails with
+  // `reason`.
   Status take_refusal(Error reason);
 
   const std::optional<Finding>& finding() const { return finding_; }

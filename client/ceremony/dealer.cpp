@@ -11,8 +11,8 @@
 namespace quorate::ceremony {
 namespace {
 
-// As good as the best of its sources. Each draw hashes the state with fresh bytes of the machine's, into
-// the next state and the key of a stream.
+// As good as the best of its sources. Each draw hashes the state with fresh bytes of the machine's,
+// into the next state and the key of a stream.
 class MixedEntropy final : public Entropy {
  public:
   explicit MixedEntropy(Entropy& own) : own_(own) {}

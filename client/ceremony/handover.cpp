@@ -80,7 +80,8 @@ class Carrier {
     for (std::size_t i = 0; i < offers_.size(); ++i) {
       if (std::ranges::count(offers_[i].note.parts, hash) == 0) continue;
       Result<Bytes> part = nodes_.give_part(offers_[i].giver, reshare_, hash);
-      // One that does not decode may be too large to pass on, which would look like the member's fault.
+      // One that does not decode may be too large to pass on, which would look like the member's
+      // fault.
       if (part && part_hash(*part) == hash && decode_part(*part)) return *std::move(part);
       failed.emplace_back(i,
                           part ? Error{Code::note_invalid, "it gave another part"} : part.error());

@@ -229,7 +229,8 @@ void Leader::choose_deals() {
   }
   ++choices_;
   take_known(Step::confirm, std::exchange(known_confirms_, {}));
-  // Where the sums fail, a complaint names who aimed at that. Older releases create, and know no check.
+  // Where the sums fail, a complaint names who aimed at that. Older releases create, and know no
+  // check.
   const bool is_checked_first =
       is_reshare() || (!record_ && proposal_.kind != ceremony::Kind::create);
   if (is_checked_first && !are_deals_confirmed_) {
@@ -315,8 +316,8 @@ void Leader::break_with(Error error) {
   settles_at_ = now_ + settle_ms;
 }
 
-// The proof goes to everybody, so that each member judges by itself and all end at once. To those who
-// still owe an answer when they have given it: answers belong to the last ask.
+// The proof goes to everybody, so that each member judges by itself and all end at once. To those
+// who still owe an answer when they have given it: answers belong to the last ask.
 void Leader::conclude_if_settled() {
   for (auto& [member_id, member] : members_) {
     if (ending_.empty() || member.is_holder || member.asked || member.was_notified || member.lost)

@@ -17,8 +17,8 @@
 // Where an RSA key is dealt, members answer the hellos with openings, and the dealer is sent both.
 //
 // A reshare needs only a threshold of the dealers: who is away, refuses or cheats is done without.
-// All receivers check the deals before any confirms. The certificate goes to newcomers first, then to
-// those who stay, then to those who leave: the other way round nobody could sign for a moment.
+// All receivers check the deals before any confirms. The certificate goes to newcomers first, then
+// to those who stay, then to those who leave: the other way round nobody could sign for a moment.
 
 #pragma once
 
@@ -49,8 +49,8 @@ struct Plan {
   std::set<ed25519::Point> without_share{};  // not asked to deal in a reshare
 };
 
-// Events. The Identifier is the number of the party whose identity the channel is pinned to; answers
-// belong to the last ask on that channel.
+// Events. The Identifier is the number of the party whose identity the channel is pinned to;
+// answers belong to the last ask on that channel.
 enum class Begin { anew, resume };
 struct Start {
   Begin begin = Begin::anew;

@@ -47,8 +47,8 @@ struct Base {
   ProposalBounds beyond{};
 };
 
-// Their epoch is their time, and at least 2 above the base's: so the later proposal is the newer one
-// whoever makes it, and a timer never outruns it. They fail as propose() does.
+// Their epoch is their time, and at least 2 above the base's: so the later proposal is the newer
+// one whoever makes it, and a timer never outruns it. They fail as propose() does.
 Result<ceremony::Proposal> propose_import(const NewRoot& root, const ed25519::Point& key,
                                           const ProposalBounds& beyond, std::uint64_t now_s,
                                           Entropy& entropy);

@@ -16,20 +16,21 @@
 
 namespace quorate::changes {
 
-// What the members' inboxes say of the changes whose request ids begin with `digits`, the oldest first.
-// Without digits, of those that are not signed.
+// What the members' inboxes say of the changes whose request ids begin with `digits`, the oldest
+// first. Without digits, of those that are not signed.
 std::vector<signing::PendingSummary> list_proposals(home::Nodes& nodes,
                                                     const ChangeExchange& exchange,
                                                     const ceremony::EpochRecord& root,
                                                     const std::string& digits);
 
-// The request for the change with this request id, without approvals. One inbox is enough, because the
-// statement names the key that must have signed it. `exchange` has carried. None: no member shows it.
+// The request for the change with this request id, without approvals. One inbox is enough, because
+// the statement names the key that must have signed it. `exchange` has carried. None: no member
+// shows it.
 std::optional<statement::Request> find_proposal(home::Nodes& nodes, const ChangeExchange& exchange,
                                                 const signing::PendingId& id);
 
-// Whether an operator who wants the same change should approve this proposal of another, in place of
-// making their own. A hostile proposer could otherwise block the change with a request that some
+// Whether an operator who wants the same change should approve this proposal of another, in place
+// of making their own. A hostile proposer could otherwise block the change with a request that some
 // inboxes refuse, or that expires before `needed_until_s`.
 bool is_safe_to_join(const signing::PendingSummary& proposal, const ChangeExchange& exchange,
                      const ceremony::EpochRecord& root, std::uint64_t needed_until_s);
@@ -44,7 +45,8 @@ struct ApprovalContext {
 };
 
 struct ApprovalOutcome {
-  // The members that still lack their operator's approval, by name. Empty once the change is signed.
+  // The members that still lack their operator's approval, by name. Empty once the change is
+  // signed.
   std::vector<std::string> waiting = {};
   std::size_t lacking = 0;  // how many of those are needed
   // For each root, once the change is signed. Operators must not rely on it unless is_in_force().
@@ -53,8 +55,8 @@ struct ApprovalOutcome {
   bool is_in_force() const;
 };
 
-// `request` is for a change, and has this operator's signature as proposer or approver. Fails with a
-// member's reason if fewer than t keep the request, and as `sign` and `survey` do.
+// `request` is for a change, and has this operator's signature as proposer or approver. Fails with
+// a member's reason if fewer than t keep the request, and as `sign` and `survey` do.
 Result<ApprovalOutcome> approve(home::Nodes& nodes, ChangeExchange& exchange,
                                 const ApprovalContext& context, const statement::Request& request);
 

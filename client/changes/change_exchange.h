@@ -1,5 +1,6 @@
-// Carries the signed changes of one root between the nodes. The client stores none, and fetches only
-// what it needs: the buckets in which nodes differ, and the heads of the names that it is about to change.
+// Carries the signed changes of one root between the nodes. The client stores none, and fetches
+// only what it needs: the buckets in which nodes differ, and the heads of the names that it is
+// about to change.
 //
 //   ChangeExchange exchange(nodes, root);
 //   exchange.carry();
@@ -27,13 +28,14 @@ class ChangeExchange {
   void fetch_all();
   // Fails only if the root has not signed it.
   Status publish(const SignedChange& change);
-  // For each node, whether it applies these changes, and otherwise why not. Where a change comes with
-  // names, only their entries count.
+  // For each node, whether it applies these changes, and otherwise why not. Where a change comes
+  // with names, only their entries count.
   using NamesByChange = std::map<Hash, std::vector<std::string>>;
   std::map<ed25519::Point, Status> query_in_force(const NamesByChange& changes);
 
   const ChangeSet& known() const { return known_; }
-  // The nodes that follow the root and have answered every question since carry(), and why the others don't count.
+  // The nodes that follow the root and have answered every question since carry(), and why the
+  // others don't count.
   std::vector<home::Node> followers() const;
   const std::map<ed25519::Point, Error>& problems() const { return problems_; }
 

@@ -1,5 +1,5 @@
-// What an operator reads before they propose or approve a change. It is made only of the change and of
-// signed heads, so neither the proposer nor a node can make it say something else.
+// What an operator reads before they propose or approve a change. It is made only of the change and
+// of signed heads, so neither the proposer nor a node can make it say something else.
 
 #pragma once
 

@@ -1,7 +1,9 @@
-// How the operators of a new quorum learn each other's keys. Each node shows its offer to anybody, and
-// the operators read each other its check code. Nothing in an offer counts before that code matches.
+// How the operators of a new quorum learn each other's keys. Each node shows its offer to anybody,
+// and the operators read each other its check code. Nothing in an offer counts before that code
+// matches.
 //
-//   offer  base64url(text settings ‖ u64 time ‖ blob node's card ‖ blob operator's card ‖ blob timer's card)
+//   offer  base64url(text settings ‖ u64 time ‖ blob node's card ‖ blob operator's card ‖ blob
+//          timer's card)
 
 #pragma once
 

@@ -213,7 +213,8 @@ class Server {
     capacity_ = lacks_files ? callers_.size() : connections_limit;
     const std::optional<pid_t> peer = admitted_peer(socket);
     if (!peer) return;
-    // Or one host that the agent is forwarded to could take all. 0 is every process of another namespace.
+    // Or one host that the agent is forwarded to could take all. 0 is every process of another
+    // namespace.
     constexpr std::ptrdiff_t most_of_one_process = 100;
     const auto is_its = [&](const auto& entry) { return entry.second.process == *peer; };
     if (*peer != 0 && std::ranges::count_if(callers_, is_its) >= most_of_one_process) return;

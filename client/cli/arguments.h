@@ -101,10 +101,11 @@ struct ForeignFlag {
 };
 void add_foreign_flags(CLI::App& command, const std::vector<ForeignFlag>& flags);
 
-// An empty value is most often a variable that a script has not set, and must not mean "the default".
+// An empty value is most often a variable that a script has not set, and must not mean "the
+// default".
 
-// Once the line is parsed, it holds those of `flags` that were given an empty value. The command must
-// have them already.
+// Once the line is parsed, it holds those of `flags` that were given an empty value. The command
+// must have them already.
 std::shared_ptr<const std::set<std::string>> watch_for_empty(CLI::App& command,
                                                              const std::vector<std::string>& flags);
 

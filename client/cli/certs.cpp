@@ -130,7 +130,8 @@ Json json_of_certificate(const revocation::InventoryEntry& certificate) {
           {"refused_by", certificate.refused_by}};
 }
 
-// The table, with a line of headings unless it is empty; or the member `certificates`. Fails with `io`.
+// The table, with a line of headings unless it is empty; or the member `certificates`. Fails with
+// `io`.
 Status write_certificates(const containers::Sorted<revocation::InventoryEntry>& certificates,
                           LongResult& out) {
   if (!out.is_json()) return write_table(certificates, out);

@@ -1,5 +1,5 @@
-// The commands of `quorate`. Each function adds one to the command line, and stands in the file that has
-// the command's name, unless a comment names another.
+// The commands of `quorate`. Each function adds one to the command line, and stands in the file
+// that has the command's name, unless a comment names another.
 
 #pragma once
 
@@ -63,8 +63,9 @@ Exit show_published(const PublishedBundle& bundle, const Console& console);
 // The flag --to of `trust`.
 void add_copy(CLI::App& command, std::optional<Path>& to);
 
-// `audit verify --blame FILE`, in blame.cpp. The file alone is enough. If there is a home, the output also has the node's name
-// in the roster, and says whether the root is the one that is pinned here.
+// `audit verify --blame FILE`, in blame.cpp. The file alone is enough. If there is a home, the
+// output also has the node's name in the roster, and says whether the root is the one that is
+// pinned here.
 CommandResult<Exit> verify_blame(const Path& file, const Common& common, const Console& console);
 
 }  // namespace quorate::cli

@@ -1,8 +1,8 @@
 // sigstore-kms-quorate, a link to `quorate` that cosign runs for a key of the form quorate://ROOT.
 //
 // Its arguments are the protocol's version, `v1`, and the call in JSON. A message to sign comes on
-// standard input. Standard output gets exactly one JSON object, with the result or an `errorMessage`.
-// cosign passes standard error on to the user.
+// standard input. Standard output gets exactly one JSON object, with the result or an
+// `errorMessage`. cosign passes standard error on to the user.
 
 #pragma once
 

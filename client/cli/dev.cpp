@@ -84,7 +84,8 @@ CommandResult<Done> make_if_needed(const UpArguments& arguments,
   return Done{};
 }
 
-// The advice that comes with dealing a real CA's key is of no use to somebody who tries a local quorum.
+// The advice that comes with dealing a real CA's key is of no use to somebody who tries a local
+// quorum.
 class WithoutAdvice final : public Observer {
  public:
   explicit WithoutAdvice(const Console& console) : console_(console) {}

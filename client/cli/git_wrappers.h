@@ -1,5 +1,5 @@
-// lib/quorate/gpg and lib/quorate/ssh-keygen. A call to sign with the key of a pinned root goes to the
-// quorum. For any other call they run the next program of their name in PATH, and ask no node.
+// lib/quorate/gpg and lib/quorate/ssh-keygen. A call to sign with the key of a pinned root goes to
+// the quorum. For any other call they run the next program of their name in PATH, and ask no node.
 
 #pragma once
 

@@ -1,4 +1,5 @@
-// `quorate request`, `approve` and `decline`: work with requests that were saved or wait at the nodes.
+// `quorate request`, `approve` and `decline`: work with requests that were saved or wait at the
+// nodes.
 
 #include "client/cli/request.h"
 

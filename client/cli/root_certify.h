@@ -1,4 +1,5 @@
-// The output of `quorate root certify` and `quorate root chain`, which `quorate request send` prints too.
+// The output of `quorate root certify` and `quorate root chain`, which `quorate request send`
+// prints too.
 
 #pragma once
 

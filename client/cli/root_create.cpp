@@ -221,7 +221,8 @@ Result<std::optional<std::string>> read_typed_line() {
   return read_line(std::cin, "standard input", 4096);
 }
 
-// The id is not shown. People would copy it from this screen, which whoever brought the file controls.
+// The id is not shown. People would copy it from this screen, which whoever brought the file
+// controls.
 CommandResult<Done> compare_ceremony(const ceremony::Proposal& proposal) {
   ceremony::Names names;
   for (const ceremony::Member& member : proposal.target.members)

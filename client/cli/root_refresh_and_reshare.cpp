@@ -1,5 +1,5 @@
-// The three ways to get new shares: quorate root refresh, quorate root reshare, quorate root repair;
-// and quorate root handover, which finishes the last two.
+// The three ways to get new shares: quorate root refresh, quorate root reshare, quorate root
+// repair; and quorate root handover, which finishes the last two.
 
 #include "client/cli/root.h"
 #include "client/cli/signing.h"

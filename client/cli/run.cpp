@@ -54,7 +54,8 @@ constexpr TopCommand top_commands[] = {
 };
 
 // Declaring the options of every command takes longer than most commands run. So a line that begins
-// with a command gets only that one, and any other line gets all: for help, completion and mistakes.
+// with a command gets only that one, and any other line gets all: for help, completion and
+// mistakes.
 void add_commands(CLI::App& program, Chosen& chosen, std::string_view first_word) {
   program.set_version_flag("--version", std::string(version_and_commit()));
   program.require_subcommand(1);

@@ -196,8 +196,8 @@ struct TimerArguments {
   bool skips_start = false;
 };
 
-// Root must neither leave files of its own in that home, nor believe what it finds there. So a child
-// does the work as the home's owner, and reports its failure itself.
+// Root must neither leave files of its own in that home, nor believe what it finds there. So a
+// child does the work as the home's owner, and reports its failure itself.
 CommandResult<Exit> as_owner_of(const Path& home, const Console& console,
                                 const std::function<CommandResult<Done>()>& work) {
   struct stat folder{};

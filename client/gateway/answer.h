@@ -1,5 +1,5 @@
-// What the proxy, program or person is told: the answer, the reason's name, and nothing more. Pages of
-// a login that failed are login/pages.h.
+// What the proxy, program or person is told: the answer, the reason's name, and nothing more. Pages
+// of a login that failed are login/pages.h.
 
 #pragma once
 

@@ -12,7 +12,8 @@
 //   skew = "60s"
 //   not_demanded = ["bundle"]            of `bundle` and `revocation`: what is done without
 //
-//   [trust]                              docs/protocol/lists-and-bundles.md; unless both are not demanded
+//   [trust]                              docs/protocol/lists-and-bundles.md; unless both are not
+//                                        demanded
 //   first = "64 hex digits"              SHA-256 of the first bundle
 //   folder = "trust"                     or `url`, with `ca_file` for a private web server;
 //                                        or `quorum`, a client home whose nodes are asked

@@ -400,7 +400,8 @@ Verdict Authorizer::keep_certificate(const Question& incoming, const Moment& mom
       incoming, {login->envelope, Case::Sight::first, Case::Purpose::any, {login->key}}, moment);
   if (verdict.kind != Verdict::Kind::allowed) return verdict;
   const statement::AccessPayload& access = *verdict.record->decision.access;
-  // It would take the place of one that serves. Certificates are public, and headers can prove other keys.
+  // It would take the place of one that serves. Certificates are public, and headers can prove
+  // other keys.
   if (PossessedKey{access.cnf_type, access.cnf} != login->key)
     return refused(incoming, moment.now_s, Reason::possession,
                    "it is not for the certificate's key");

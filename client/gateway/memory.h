@@ -1,6 +1,6 @@
 // What a gateway must not forget: statements that were used, sessions, which attestation belongs to
-// which SSH key, and the trust bundles, revocation lists and their batches that it took. Durable as a
-// node's ledger is (platform/sql).
+// which SSH key, and the trust bundles, revocation lists and their batches that it took. Durable as
+// a node's ledger is (platform/sql).
 //
 //   memory->begin(now_s)              one batch of requests
 //   attestation::verify(…, memory)    remember() and the others, any number of times

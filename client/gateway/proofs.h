@@ -96,15 +96,17 @@ class Challenges {
   std::uint64_t forgotten_until_s_ = 0;  // given before this: not known whether it was used
 };
 
-// Client certificates of the roots that [tls] names. One root alone signs them, so they let nobody in: an
-// attestation that met the policy, and is bound to a certificate, is denied unless that certificate is its subject's own.
+// Client certificates of the roots that [tls] names. One root alone signs them, so they let nobody
+// in: an attestation that met the policy, and is bound to a certificate, is denied unless that
+// certificate is its subject's own.
 
 class TlsClients {
  public:
   explicit TlsClients(std::vector<ssh::PublicKey> roots) : roots_(std::move(roots)) {}
 
   // Leaves the decision as it is, or denies: `possession`, `not_yet`, `expired`, `revoked`; and
-  // `revocation_stale` while a batch of the certificate's root is missing. Without roots it denies nobody.
+  // `revocation_stale` while a batch of the certificate's root is missing. Without roots it denies
+  // nobody.
   void restrict_to_holder(attestation::Decision& decision, const std::string& forwarded,
                           const TrustState& trust_state, std::uint64_t now_s);
 

@@ -187,13 +187,15 @@ Status read_headers(const http::Request& request, const Config& config, Shown& p
   return read_shown(find, presented);
 }
 
-// Also one that sends a form, if it says so itself: what was typed is lost, but its person knows why.
+// Also one that sends a form, if it says so itself: what was typed is lost, but its person knows
+// why.
 bool is_browser(const http::Request& request, const OriginalRequest& original) {
   const bool is_read = original.method == "GET" || original.method == "HEAD";
   return request.is_for_a_person() && (is_read || request.header("sec-fetch-mode").has_value());
 }
 
-// Basic is for git alone, since browsers also send a remembered password when another site asks them to.
+// Basic is for git alone, since browsers also send a remembered password when another site asks
+// them to.
 Status read_authorization(const http::Request& request, const Config& config, Question& question) {
   const auto site = std::ranges::find_if(
       config.bearer_sites,

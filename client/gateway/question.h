@@ -15,7 +15,8 @@
 // For people, whose requests the proxy passes on as they are, with everything else under /quorate/:
 //   /quorate/challenge        POST: a text to sign with an SSH key, or to put into `nonce`
 //   /quorate/attestation      POST an envelope once, and show the session's secret from then on
-//   /quorate/token            the same for an envelope whose audience is this site; it counts only here
+//   /quorate/token            the same for an envelope whose audience is this site; it counts only
+//                             here
 //   /quorate/certificate      POST an SSH certificate's line and the envelope for it (judge.cpp)
 //
 // What the person shows comes in headers, which a proxy passes on; programs may put it into their
@@ -147,8 +148,8 @@ struct Evaluation {
   std::optional<Result<Context>> context = {};
 };
 
-// With the members of `shared` where `own` has none. They replace them whole: half a resource of each
-// would be one that nobody named. `malformed`: one is wrong, or missing.
+// With the members of `shared` where `own` has none. They replace them whole: half a resource of
+// each would be one that nobody named. `malformed`: one is wrong, or missing.
 Status call(const Evaluation& own, const Evaluation& shared, Question& question);
 
 // Questions in JSON, and what all questions begin with. Inside client/gateway only.

@@ -351,8 +351,8 @@ const Route* route_of_whole_host(const std::vector<Route>& routes, const Request
 
 }  // namespace
 
-// [[route]] as people write it. What no request can fit is named, since a wider route decides in its
-// place; files with such a route have always been read.
+// [[route]] as people write it. What no request can fit is named, since a wider route decides in
+// its place; files with such a route have always been read.
 
 Result<Route> read_route(Section& section, std::vector<std::string>& notes) {
   Route route;

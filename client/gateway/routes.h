@@ -52,9 +52,9 @@ struct Route {
 // One section. What is odd and no mistake is added to `notes`.
 Result<Route> read_route(settings::Section& section, std::vector<std::string>& notes);
 
-// The first route that fits. `path` is as the client wrote it, without the query. `field_not_allowed`,
-// with the reason, where there is none, or another one may have been meant. `malformed`: the path has
-// several readings, which don't all need the same permission.
+// The first route that fits. `path` is as the client wrote it, without the query.
+// `field_not_allowed`, with the reason, where there is none, or another one may have been meant.
+// `malformed`: the path has several readings, which don't all need the same permission.
 Result<const Route*> find_route(const std::vector<Route>& routes, std::string_view method,
                                 std::string_view host, std::string_view path);
 

@@ -35,7 +35,8 @@ struct BatchedCertificates {
   bool names(std::string_view entry, std::uint64_t now_s) const;
 };
 
-// The bundles and lists that this gateway took, which never go back (docs/protocol/lists-and-bundles.md).
+// The bundles and lists that this gateway took, which never go back
+// (docs/protocol/lists-and-bundles.md).
 class TrustKeeper {
  public:
   enum class Kind { bundle, list };
@@ -46,8 +47,8 @@ class TrustKeeper {
 
   explicit TrustKeeper(const encoding::Hash& first) : chain_(first) {}
 
-  // The errors of TrustChain::take() and StoredLists::take(); `configuration` for a list before there
-  // is a bundle that says whose list counts. What was known before stays known.
+  // The errors of TrustChain::take() and StoredLists::take(); `configuration` for a list before
+  // there is a bundle that says whose list counts. What was known before stays known.
   Result<Taken> take(Kind kind, std::string_view envelope);
   // The same for what this gateway itself took once: all bundles, and then the lists. Also one by a
   // root that the newest bundle no longer names for them. From anybody else such a list is refused:

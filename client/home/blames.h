@@ -29,9 +29,10 @@ class Blames {
  public:
   explicit Blames(const Home& home) : folder_(home.blames()) {}
 
-  // Writes the evidence, which must hold: fails as ceremony::verify_blame() does, and with `io`. The file is
-  // named after the root, the liar and the evidence; the same evidence again changes nothing. A
-  // node that stands here blames_of_a_node times gets no further file: the answer is then empty.
+  // Writes the evidence, which must hold: fails as ceremony::verify_blame() does, and with `io`.
+  // The file is named after the root, the liar and the evidence; the same evidence again changes
+  // nothing. A node that stands here blames_of_a_node times gets no further file: the answer is
+  // then empty.
   Result<Path> keep(const ceremony::WrongPartial& evidence) const;
 
   // All that hold, by file name. What is damaged, or proves nothing, is passed over.

@@ -42,8 +42,8 @@ struct Defaults {
   friend bool operator==(const Defaults&, const Defaults&) = default;
 };
 
-// The key that names the default root of a purpose: `ssh_user_root` for ssh-user-ca, `sign_root` for
-// file. Empty for a purpose that has none.
+// The key that names the default root of a purpose: `ssh_user_root` for ssh-user-ca, `sign_root`
+// for file. Empty for a purpose that has none.
 std::string_view root_key(std::string_view purpose);
 
 struct DefaultKey {
@@ -53,7 +53,8 @@ struct DefaultKey {
 // In the order in which they are shown.
 std::vector<DefaultKey> default_keys();
 
-// The value as `quorate defaults` shows and takes it: a list has commas. Empty: not set, or no such key.
+// The value as `quorate defaults` shows and takes it: a list has commas. Empty: not set, or no such
+// key.
 std::string value_of(const Defaults& defaults, std::string_view key);
 
 // `file` is what messages call it. Paths stay as they are written. Fails with `configuration`.
@@ -65,8 +66,9 @@ struct DefaultChange {
   std::string key;
   std::string value;  // as value_of() gives it; empty: unset
 };
-// The file's text after the changes, with its comments and other lines as they were. An empty `text`
-// becomes a file that explains every key. Fails with `usage` for an unknown key or a wrong value.
+// The file's text after the changes, with its comments and other lines as they were. An empty
+// `text` becomes a file that explains every key. Fails with `usage` for an unknown key or a wrong
+// value.
 Result<std::string> with_changes(std::string text, std::span<const DefaultChange> changes);
 // The same in the home's file. Writes all changes or none.
 Status change_defaults(const Home& home, std::span<const DefaultChange> changes);

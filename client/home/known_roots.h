@@ -37,9 +37,9 @@ class KnownRoots {
   // All that are pinned, by name.
   Result<std::vector<ceremony::EpochRecord>> list() const;
 
-  // Pins the record, in the place of an older one of the same root. The same or an older one changes
-  // nothing. `not_pinned`, and nothing changes: another key or purpose under a name that is pinned,
-  // or a pinned key under another name. `io` where the home can't be written.
+  // Pins the record, in the place of an older one of the same root. The same or an older one
+  // changes nothing. `not_pinned`, and nothing changes: another key or purpose under a name that is
+  // pinned, or a pinned key under another name. `io` where the home can't be written.
   Status pin(const ceremony::EpochRecord& record) const;
   // Verifies the certificate, then pins what it certifies, and keeps it for certificate(), and
   // marks an import. Anybody can make a certificate: the caller has reason to trust its record.
@@ -74,18 +74,19 @@ struct Described {
 };
 
 // The record of the root called `name` that nodes of the roster describe alike: at least a
-// threshold of its members, and more than half of the roster (Roster::is_majority()). A record names its own threshold, so that
-// alone would let two liars make up a 2-of-2. What fewer than half say can at most hide a root.
-// If a reshare has left the roster without a threshold of members, former members stand in. That gives
-// liars nothing: two or more that are most of the roster could name themselves as members anyway.
+// threshold of its members, and more than half of the roster (Roster::is_majority()). A record
+// names its own threshold, so that alone would let two liars make up a 2-of-2. What fewer than half
+// say can at most hide a root. If a reshare has left the roster without a threshold of members,
+// former members stand in. That gives liars nothing: two or more that are most of the roster could
+// name themselves as members anyway.
 //   unknown_root   nobody describes a root of that name
 //   too_few_nodes  not enough describe it
 //   equivocation   different records are described, and not exactly one has enough
 Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster& roster,
                                             const std::vector<Described>& descriptions);
 
-// What the record's members say of an import. `disputed`: some, and fewer than a threshold; then the
-// record's certificate tells.
+// What the record's members say of an import. `disputed`: some, and fewer than a threshold; then
+// the record's certificate tells.
 enum class Imported { no, disputed, yes };
 Imported agreed_import(const ceremony::EpochRecord& record,
                        const std::vector<Described>& descriptions);

@@ -119,8 +119,8 @@ struct QuorumSnapshot {
   bool is_retired(const ceremony::EpochRecord& record) const;
 };
 
-// Has every node describe itself, follows each root to its newest epoch, and brings its certificates
-// to the nodes that are behind. Every description is younger than the call.
+// Has every node describe itself, follows each root to its newest epoch, and brings its
+// certificates to the nodes that are behind. Every description is younger than the call.
 using TakeSnapshot = std::function<Result<QuorumSnapshot>()>;
 
 }  // namespace quorate::home

@@ -1,5 +1,5 @@
-// What this home has proposed and not finished, so that the same command goes on with it, days later
-// too: operators have accepted these very bytes. Only the last file is secret.
+// What this home has proposed and not finished, so that the same command goes on with it, days
+// later too: operators have accepted these very bytes. Only the last file is secret.
 //
 //   ceremonies/ID        a proposal or retirement, as administrators sign it
 //   ceremonies/ID.deal   the holder's deal in that import, with its proposal; kept for good

@@ -1,5 +1,6 @@
-// All that a newcomer needs to know of a quorum, in one word that can be pasted. It holds no secret.
-// Whoever can change it on its way chooses the nodes and the host CA that the newcomer trusts.
+// All that a newcomer needs to know of a quorum, in one word that can be pasted. It holds no
+// secret. Whoever can change it on its way chooses the nodes and the host CA that the newcomer
+// trusts.
 //
 //   "qr1-" ‖ base64url(body ‖ the first 4 bytes of hash("link", body))
 //   body  str quorum ‖ text domain ‖ raw32 followed root ‖ list(blob host CA) ‖ list(node)

@@ -1,4 +1,5 @@
-// Requests as files, to be shown, approved and sent later: the armour of docs/protocol/statements.md.
+// Requests as files, to be shown, approved and sent later: the armour of
+// docs/protocol/statements.md.
 
 #pragma once
 

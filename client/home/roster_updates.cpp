@@ -287,7 +287,8 @@ Learned load_learned(const Home& home, const Roster& written) {
   if (!is_there(home.learned())) return {written.quorum};
   Result<Learned> learned = parse_learned(read_file(home.learned(), roster_limit).value_or(""));
   if (!learned || learned->quorum != written.quorum) return {written.quorum};
-  // Somebody may have put the roster of a quorum that was made anew, under the same name, in its place.
+  // Somebody may have put the roster of a quorum that was made anew, under the same name, in its
+  // place.
   const bool is_of_these = std::ranges::any_of(written.nodes, [&](const RosterNode& node) {
     return learned->members.contains(node.identity) || learned->find(node.identity) != nullptr;
   });

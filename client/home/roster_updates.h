@@ -4,13 +4,14 @@
 //   const home::Roster roster = home::merged(written, learned);
 //
 // A card is taken only if it is for the roster's quorum, and its identity is a member of a proven
-// record of a pinned root. What nodes merely describe vouches for nothing. A card gives a new node its
-// name, operator and keys once; after that only a newer card counts, and only its address. Addresses
-// grant nothing, since channels are pinned, so one that another node has too is no reason to refuse.
+// record of a pinned root. What nodes merely describe vouches for nothing. A card gives a new node
+// its name, operator and keys once; after that only a newer card counts, and only its address.
+// Addresses grant nothing, since channels are pinned, so one that another node has too is no reason
+// to refuse.
 //
-// Whoever holds a threshold of one root can give it any members. So a learned node gets a vote on new
-// roots, and a node that has left is retired and loses its vote, only on the word of a majority of the
-// roster (home::Roster::is_majority()), which could pin any root anyway.
+// Whoever holds a threshold of one root can give it any members. So a learned node gets a vote on
+// new roots, and a node that has left is retired and loses its vote, only on the word of a majority
+// of the roster (home::Roster::is_majority()), which could pin any root anyway.
 
 #pragma once
 
@@ -28,8 +29,8 @@
 
 namespace quorate::home {
 
-// roster.learned: what the nodes' cards and the proven epochs have added to roster.toml. Programs write
-// it, and earlier releases pass it over. client/home decides what goes into it.
+// roster.learned: what the nodes' cards and the proven epochs have added to roster.toml. Programs
+// write it, and earlier releases pass it over. client/home decides what goes into it.
 //
 // It can be learned again, so a damaged file counts as none.
 
@@ -65,7 +66,8 @@ std::string format(const Learned& learned);
 Learned load_learned(const Home& home, const Roster& written);
 Status save_learned(const Home& home, const Learned& learned);
 
-// `name` with the beginning of the identity behind it, as long as it takes to differ from all of `roster`.
+// `name` with the beginning of the identity behind it, as long as it takes to differ from all of
+// `roster`.
 std::string disambiguated_name(std::string_view name, const ed25519::Point& identity,
                                const Roster& roster);
 
@@ -112,7 +114,8 @@ home::RosterNode node_of(const wire::NodeCard& card);
 std::optional<home::RosterNode> entry_for(const wire::NodeCard& card, const home::Roster& roster,
                                           const home::Learned& learned);
 
-// What to bring the node `to`: of the members of its roots, the newest cards that it does not pass on.
+// What to bring the node `to`: of the members of its roots, the newest cards that it does not pass
+// on.
 std::vector<encoding::Signed> cards_lacking(const NodeRosterView& to, std::string_view quorum,
                                             std::span<const NodeRosterView> reports,
                                             std::uint64_t now_s);
@@ -122,8 +125,9 @@ std::vector<encoding::Signed> cards_lacking(const NodeRosterView& to, std::strin
 enum class Retired { left_out, kept };  // an auditor needs them
 
 // Text that home::parse_roster() accepts. A node has the address at which it last answered. Whoever
-// stands in a roster has a vote, so a learned node that never had one is named in a comment only. So is
-// a learned node that shares its address or key with a retired one. The newcomer learns both from cards.
+// stands in a roster has a vote, so a learned node that never had one is named in a comment only.
+// So is a learned node that shares its address or key with a retired one. The newcomer learns both
+// from cards.
 //
 // Fails with `configuration`, and names both, if two nodes with votes have the same address or key:
 // with one left out, too few would be a majority.

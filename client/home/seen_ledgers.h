@@ -1,7 +1,8 @@
 // ledgers/NODE: the newest checkpoint of each node's ledger that this client has seen. A ledger
 // only grows, so one that is smaller than before, or another of the same size, was put back or
-// rewritten. ledgers/IDENTITY.contradiction then keeps the proof until somebody clears it, since such a
-// ledger soon grows past what was seen. That a larger one begins with the smaller, only a pull shows.
+// rewritten. ledgers/IDENTITY.contradiction then keeps the proof until somebody clears it, since
+// such a ledger soon grows past what was seen. That a larger one begins with the smaller, only a
+// pull shows.
 
 #pragma once
 

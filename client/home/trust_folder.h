@@ -1,13 +1,16 @@
 // A trust folder: signed bundles and lists as files, for gateways, web servers and other machines
-// (docs/protocol/lists-and-bundles.md). `trust/` of a home is one, and another machine's copy is one.
+// (docs/protocol/lists-and-bundles.md). `trust/` of a home is one, and another machine's copy is
+// one.
 //
 //   bundle.json, bundle-1.json, bundle-2.json, …     the newest bundle, and each of its chain
 //   revocation.json                                  the newest revocation list
 //   batch-HASH                                       each batch that it names
 //   revocation.krl, revocation.krl.sig               what sshd reads, signed from outside
 //   NAME.pem, NAME.crl                               of each X.509 root: its certificate and CRL
-//   NAME.chain, NAME.self-signed.pem                 of one with a chain: that, and its own certificate
-//   NAME.crl.der                                     that CRL in DER, for the address in certificates
+//   NAME.chain, NAME.self-signed.pem                 of one with a chain: that, and its own
+//                                                    certificate
+//   NAME.crl.der                                     that CRL in DER, for the address in
+//                                                    certificates
 //
 // Each file is replaced as a whole. Nothing that is read here has been verified.
 //

@@ -120,14 +120,15 @@ class Index {
   using Take =
       std::function<void(std::uint64_t number, ledger::Record record, const audit::Texts& texts)>;
 
-  // Opens the index, and first indexes any records that it lacks. `ledger_copy` must have been pulled,
-  // and must outlive the index. Fails with `io`, with `malformed` if the ledger copy is damaged, or
-  // with `too_large` if the copy has 2^32 or more records or a record has over 1,000 terms.
+  // Opens the index, and first indexes any records that it lacks. `ledger_copy` must have been
+  // pulled, and must outlive the index. Fails with `io`, with `malformed` if the ledger copy is
+  // damaged, or with `too_large` if the copy has 2^32 or more records or a record has over 1,000
+  // terms.
   static Result<Index> open(const audit::LedgerCopy& ledger_copy, const Progress& progress = {},
                             std::size_t rows_per_file = usual_rows_of_a_file);
-  // Writes index files for the records from `begin` to the end of `ledger_copy` into a separate folder,
-  // so that several threads can each index a part. Without `begin`, the part starts where the
-  // existing index ends. Fails like `open()`.
+  // Writes index files for the records from `begin` to the end of `ledger_copy` into a separate
+  // folder, so that several threads can each index a part. Without `begin`, the part starts where
+  // the existing index ends. Fails like `open()`.
   static Status write_part(const audit::LedgerCopy& ledger_copy,
                            const std::optional<audit::Mark>& begin, const audit::Path& folder);
   // Deletes the whole index, ignoring errors.

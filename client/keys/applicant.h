@@ -17,7 +17,8 @@ namespace quorate::x509 {
 
 struct Applicant {
   Holder holder;
-  // The subject is certified as it stands. Otherwise make_leaf() fits a server's common name to its hosts.
+  // The subject is certified as it stands. Otherwise make_leaf() fits a server's common name to its
+  // hosts.
   bool has_exact_subject = false;
   bool may_omit_common_name = false;  // it came with a CSR, and nobody has asked to keep it
   std::vector<std::string> names;     // for typed_name()
@@ -40,28 +41,29 @@ struct CertificateOptions {
 
 // PEM however it was saved, bare base64, or DER. Verifies its signature.
 Result<Csr> read_csr(ByteView file);
-// Takes a CSR's key, names, usages and common name. Tools fill in the rest of a subject unasked, and
-// Kubernetes takes an organization for a group, so that is left out unless it is wished for. Refuses a
-// CSR that is for something which it would not get, unless the options say what it gets instead.
+// Takes a CSR's key, names, usages and common name. Tools fill in the rest of a subject unasked,
+// and Kubernetes takes an organization for a group, so that is left out unless it is wished for.
+// Refuses a CSR that is for something which it would not get, unless the options say what it gets
+// instead.
 Result<Applicant> applicant_for(const std::optional<Csr>& csr, const CertificateOptions& options);
 
-// Without usages it is a server where it has a host or an address, or a common name with a dot. Where
-// it has neither, a server's common name is its host. A typed common name that can be no host within
-// the root's `scope` is a client's.
+// Without usages it is a server where it has a host or an address, or a common name with a dot.
+// Where it has neither, a server's common name is its host. A typed common name that can be no host
+// within the root's `scope` is a client's.
 Result<Leaf> make_leaf(Applicant& applicant, const Validity& validity, const Scope& scope = {});
 
 // Names as people type them. Errors quote what was typed.
 
-// A host, mailbox or address. Hosts may have capitals, a last dot, and any letters (IDNA 2008 with the
-// mapping of UTS 46, as browsers have it). Also `[::1]`, and OpenSSL's `DNS:`, `IP:` and `email:`.
-// `URI:` or `UPN:` stands in front of those names.
+// A host, mailbox or address. Hosts may have capitals, a last dot, and any letters (IDNA 2008 with
+// the mapping of UTS 46, as browsers have it). Also `[::1]`, and OpenSSL's `DNS:`, `IP:` and
+// `email:`. `URI:` or `UPN:` stands in front of those names.
 Result<Name> typed_name(std::string_view typed);
 
 // Hosts, `@host` and networks; or the one word `any`, which gives none.
 Result<Scope> typed_scope(const std::vector<std::string>& typed);
 
-// `O=Example, Inc., CN=Root` or `/O=Example/CN=Root`, as a DER Name in the order typed. A value may have
-// quotes around it, and the escapes of RFC 4514.
+// `O=Example, Inc., CN=Root` or `/O=Example/CN=Root`, as a DER Name in the order typed. A value may
+// have quotes around it, and the escapes of RFC 4514.
 Result<Bytes> typed_subject(std::string_view typed);
 // The same for a holder's subject. `/` is the empty one.
 Result<Attributes> typed_attributes(std::string_view typed);

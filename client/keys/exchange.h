@@ -1,7 +1,8 @@
-// What passes between `quorate` and `quorate-read-key FILE CHOICE [rsa | openpgp-rsa]`, which are of one release.
+// What passes between `quorate` and `quorate-read-key FILE CHOICE [rsa | openpgp-rsa]`, which are
+// of one release.
 //
-// In: nothing, or a passphrase and a line feed. Out: a key or an error, which is `pin_missing` where
-// the key is locked and no passphrase came, and `pin_refused` where the wrong one did.
+// In: nothing, or a passphrase and a line feed. Out: a key or an error, which is `pin_missing`
+// where the key is locked and no passphrase came, and `pin_refused` where the wrong one did.
 
 #pragma once
 
@@ -13,7 +14,8 @@ namespace quorate::keys {
 // With its line feed it fits into any pipe, so writing it never waits.
 inline constexpr std::size_t passphrase_limit = 2048;
 
-// Without buffers in between, which nobody would wipe. `io`; only the form with a path names the file.
+// Without buffers in between, which nobody would wipe. `io`; only the form with a path names the
+// file.
 Result<Wiped> read_up_to(int file, std::size_t limit);
 Result<Wiped> read_up_to(const std::filesystem::path& path, std::size_t limit);
 Status write_whole(int file, ByteView bytes);

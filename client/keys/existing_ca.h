@@ -1,5 +1,6 @@
-// A CA that another program ran, for `root import`: its certificate as terms, its last CRL as serials.
-// Files are PEM or DER, however an editor saved them. Every error is `usage`, and says cause and way out.
+// A CA that another program ran, for `root import`: its certificate as terms, its last CRL as
+// serials. Files are PEM or DER, however an editor saved them. Every error is `usage`, and says
+// cause and way out.
 
 #pragma once
 

@@ -3,8 +3,8 @@
 //
 //   QUORATE_TRY(const keys::Key key, keys::read_key_file({.file = "release_key"}));
 //
-// This process never sees the file. ../libexec/quorate/quorate-read-key, seen from the folder of the
-// running program, reads it, hands the seed over through a pipe, and ends.
+// This process never sees the file. ../libexec/quorate/quorate-read-key, seen from the folder of
+// the running program, reads it, hands the seed over through a pipe, and ends.
 
 #pragma once
 
@@ -28,7 +28,8 @@ struct Key {
   // Of the seed, and the same as stands in the file. Only PKCS#8 of version 1 has none to compare.
   ed25519::Point public_key;
   std::string format;  // "OpenSSH", "PKCS#8", "OpenPGP", "minisign", "Nix"
-  // As its own tool names it: OpenPGP's fingerprint, minisign's id, Nix's name; else empty. Printable.
+  // As its own tool names it: OpenPGP's fingerprint, minisign's id, Nix's name; else empty.
+  // Printable.
   std::string name;
   bool holds_other_keys = false;  // secret ones, which destroying the file would lose
   // The public key's file as that tool writes it: of OpenPGP, minisign and Nix.
@@ -53,8 +54,8 @@ struct Source {
 //   `tool_failed`  quorate-read-key is missing, or died
 Result<Key> read_key_file(const Source& source);
 
-// The same for PKCS#1 or PKCS#8, as PEM or DER, encrypted or not. Nothing where the file holds a key that read_key_file()
-// takes. Fails also as rsa::PrivateKey::from() does.
+// The same for PKCS#1 or PKCS#8, as PEM or DER, encrypted or not. Nothing where the file holds a
+// key that read_key_file() takes. Fails also as rsa::PrivateKey::from() does.
 Result<std::optional<rsa::PrivateKey>> read_rsa(const Source& source);
 
 // The fields are those of Key.
@@ -64,11 +65,12 @@ struct OpenPgpRsaKey {
   bool holds_other_keys;
   std::string public_file;
 };
-// The same for an OpenPGP export. Nothing for a key of another format or algorithm, whose passphrase is not asked for.
+// The same for an OpenPGP export. Nothing for a key of another format or algorithm, whose
+// passphrase is not asked for.
 Result<std::optional<OpenPgpRsaKey>> read_openpgp_rsa(const Source& source);
 
-// The end of a key file. Out of reach are copies, backups, agents, and the old blocks of a flash disk
-// or of a file system that copies on write.
+// The end of a key file. Out of reach are copies, backups, agents, and the old blocks of a flash
+// disk or of a file system that copies on write.
 
 struct Destroyed {
   std::filesystem::path file;     // where it was, symbolic links followed

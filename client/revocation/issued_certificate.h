@@ -135,8 +135,8 @@ struct CertificateFilter {
   std::set<std::string> other_names = {};  // other names of the requester `who`
 };
 
-// Returns the earliest expiry that can matter to `select_certificates()`, so that the caller can skip older
-// certificates.
+// Returns the earliest expiry that can matter to `select_certificates()`, so that the caller can
+// skip older certificates.
 std::uint64_t earliest_end_s(const CertificateFilter& filter, std::uint64_t now_s);
 
 struct Selected {

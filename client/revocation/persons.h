@@ -43,8 +43,8 @@ struct Author {
 // point into `record`.
 std::vector<Author> authors_of(const ledger::Record& record, const FindText& text);
 
-// What one node's ledger says about people. All copies of a node's ledger feed the same `PeopleSource`,
-// so that each node has one vote.
+// What one node's ledger says about people. All copies of a node's ledger feed the same
+// `PeopleSource`, so that each node has one vote.
 struct PeopleSource {
   using Login = std::pair<std::string, std::string>;  // an address and an account; one may be empty
 

@@ -63,8 +63,8 @@ struct Holders {
 };
 
 // Counts the holders of a list or signed change, for each root that is not retired. A member counts
-// if `holds` succeeds for it, and `snapshot` shows it in the root's current epoch and not waiting for
-// a hand-over.
+// if `holds` succeeds for it, and `snapshot` shows it in the root's current epoch and not waiting
+// for a hand-over.
 //
 // `snapshot` must have been taken after the responses on which `holds` relies. Otherwise a member
 // might have left the epoch before it stored the document.

@@ -68,15 +68,15 @@ using Select = std::function<Status(const Query& query, const SelectionVisitor& 
 // of `names`.
 Query background_query(const Names& names = {});
 
-// Selects the records that `Certificates` needs, and returns the value for `CertificateQuery::wholly_shown`.
-// `people` are all names and credentials that may be relevant. With this selection,
-// `Remarks::last_ends` is accurate only if `targets.revoked` is empty.
+// Selects the records that `Certificates` needs, and returns the value for
+// `CertificateQuery::wholly_shown`. `people` are all names and credentials that may be relevant.
+// With this selection, `Remarks::last_ends` is accurate only if `targets.revoked` is empty.
 //
 // Fails as `select` does, or with `too_large` if the caller should read all records instead.
 Result<std::set<ledger::Hash>> select_for(const CertificateQuery& targets, const Names& people,
                                           std::uint64_t now_s, const Select& select);
-// Selects the records that an `Inventory` needs for `revocation::select_certificates()` to give the same result with
-// `filter` as it would from all records. Fails like the overload above.
+// Selects the records that an `Inventory` needs for `revocation::select_certificates()` to give the
+// same result with `filter` as it would from all records. Fails like the overload above.
 Status select_for(const CertificateFilter& filter, std::uint64_t now_s, const Select& select);
 
 }  // namespace quorate::revocation

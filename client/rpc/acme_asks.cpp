@@ -12,7 +12,8 @@
 namespace quorate::rpc {
 namespace {
 
-// How long an ask waits for a node that is known to be down, and how often that node is tried for one.
+// How long an ask waits for a node that is known to be down, and how often that node is tried for
+// one.
 constexpr std::uint64_t last_chance_ms = 100;
 
 AcmeAnswer acme_answer(const wire::v1::Ask& call, const wire::v1::Answer& answer) {

@@ -1,11 +1,11 @@
 // `stamp` and `look`, any number at once, beside whatever else uses these connections. They go only
 // to a node that has named the feature `acme` on its present connection: another would close it.
 //
-// Nodes answer in any order, but read no more than 64 open asks of a connection. So give validations, which
-// take up to 10 s, other NodeConnections than those that sign.
+// Nodes answer in any order, but read no more than 64 open asks of a connection. So give
+// validations, which take up to 10 s, other NodeConnections than those that sign.
 //
-// An ask outlives one broken connection, since a node may only have restarted. A node that is known to
-// be down is tried again at once, and holds an ask up for a tenth of a second at most.
+// An ask outlives one broken connection, since a node may only have restarted. A node that is known
+// to be down is tried again at once, and holds an ask up for a tenth of a second at most.
 
 #pragma once
 

@@ -1,5 +1,6 @@
 // Answers of nodes as the events of the cores: decoded once, here, into types that cannot be wrong.
-// What does not decode becomes MalformedAnswer. The points of commitments are left to the coordinator.
+// What does not decode becomes MalformedAnswer. The points of commitments are left to the
+// coordinator.
 
 #pragma once
 

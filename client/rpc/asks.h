@@ -92,8 +92,8 @@ Result<std::string> fetch_offer(const home::Address& address, const ed25519::Sig
 // The Nodes of client/home/nodes.h, over a client's connections.
 //
 // A node says itself how many documents it holds or lacks, so by answering each held() or publish()
-// just in time it could hold up a command for hours. Once those have taken nine timeouts within five
-// minutes, it gets no more of them on these connections until the five minutes are over.
+// just in time it could hold up a command for hours. Once those have taken nine timeouts within
+// five minutes, it gets no more of them on these connections until the five minutes are over.
 
 class ConnectedNodes final : public home::Nodes {
  public:

@@ -65,8 +65,8 @@ UpdatedRoots update_once(NodeConnections& quorum, UpdatingRoots::Options options
 }
 
 // Puts the answers into the order of the links, without those of nodes that are still on trial, and
-// asks the nodes that have not answered and that a card has just shown the way to. Returns whether one
-// of those answered.
+// asks the nodes that have not answered and that a card has just shown the way to. Returns whether
+// one of those answered.
 bool complete_answers(NodeConnections& quorum, std::vector<NodeDescription>& answers,
                       Milliseconds timeout) {
   const auto answer_of = [&](const Link& link) {

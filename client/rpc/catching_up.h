@@ -74,7 +74,8 @@ struct UpdatedRoot {
   ceremony::EpochRecord record;  // also where the home is read-only, and keeps an older one
   bool is_imported = false;
   bool is_pinned = false;
-  // `not_pinned` where the nodes agree on another root of this name; or why a new one was not pinned.
+  // `not_pinned` where the nodes agree on another root of this name; or why a new one was not
+  // pinned.
   std::optional<Error> problem{};
   std::vector<ceremony::EpochRecord> candidates{};  // signing::CatchUp::candidates()
 };
@@ -116,8 +117,8 @@ class UpdatingRoots {
   Timer turn_;
 };
 
-// On a quorum's own loop. Where the quorum has a keeper, the roster learns from the nodes' cards, new
-// members are asked too, and each node is brought the cards that it lacks.
+// On a quorum's own loop. Where the quorum has a keeper, the roster learns from the nodes' cards,
+// new members are asked too, and each node is brought the cards that it lacks.
 UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Options options,
                           std::vector<NodeDescription> answers);
 

@@ -57,7 +57,8 @@ Result<AccessConstraints> decode(const wire::v1::AccessTerms& message);
 struct DescribedRoot {
   Bytes bytes;  // of the record
   ceremony::EpochRecord record;
-  // active | retiring | retired | removed | handover_pending | share_missing | rolled_back; or words
+  // active | retiring | retired | removed | handover_pending | share_missing | rolled_back; or
+  // words
   std::string state;
   ceremony::RootLifecycle life{};
 };
@@ -97,8 +98,9 @@ struct NodeDescription {
 };
 
 // `malformed`, and `not_pinned` where the node names another identity than its channel's.
-// `ledger_unavailable` where a fault that refuses all roots stands in place of the checkpoint: a replica
-// that may not serve has not looked into its database, so what it leaves out is not missing.
+// `ledger_unavailable` where a fault that refuses all roots stands in place of the checkpoint: a
+// replica that may not serve has not looked into its database, so what it leaves out is not
+// missing.
 Result<Description> decode(const wire::v1::Description& message, const home::RosterNode& node);
 // The same, but it takes that description too. For whoever only shows it.
 Result<Description> decode_to_show(const wire::v1::Description& message,

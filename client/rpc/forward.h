@@ -1,4 +1,5 @@
-// The driver's vocabulary without Asio and protobuf. Headers that only pass connections on include this one:
+// The driver's vocabulary without Asio and protobuf. Headers that only pass connections on include
+// this one:
 // those two libraries cost every file that sees them seconds of compile time.
 
 #pragma once

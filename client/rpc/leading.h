@@ -11,7 +11,8 @@ namespace quorate::rpc {
 
 using CeremonyEnd = std::variant<ceremony::Finished, ceremony::Failed>;
 
-// The deal of the holder in an import, upon these hellos; of an RSA dealer, upon hellos and openings.
+// The deal of the holder in an import, upon these hellos; of an RSA dealer, upon hellos and
+// openings.
 using Holder = std::function<Result<encoding::Signed>(const ceremony::Proposal&,
                                                       const std::vector<encoding::Signed>&)>;
 

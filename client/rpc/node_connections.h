@@ -78,12 +78,14 @@ class Link {
     overheard_ = std::move(overheard);
   }
   bool is_connecting() const { return state_ == State::connecting; }
-  // Several may use a link at once. Each has a number, and the lanes from that number times `lanes` on.
+  // Several may use a link at once. Each has a number, and the lanes from that number times `lanes`
+  // on.
   static constexpr std::size_t lanes = 1 << 16;
   void listen(Listener listener, std::size_t user = 0) { listeners_[user] = std::move(listener); }
 
-  // Replaces the question before it in its lane, whose answer is then dropped. While the first attempt to
-  // connect is under way the question waits for it; after `lost` it is dropped until `back`.
+  // Replaces the question before it in its lane, whose answer is then dropped. While the first
+  // attempt to connect is under way the question waits for it; after `lost` it is dropped until
+  // `back`.
   void call(wire::v1::Ask call, Answered answered, std::size_t lane = 0);
   // That user awaits nothing any more, and is told nothing.
   void forget(std::size_t user = 0);
@@ -93,8 +95,9 @@ class Link {
   bool is_awaited(std::size_t lane) const { return open_.contains(lane); }
   // Why there is no connection, where there is none.
   const std::optional<Error>& problem() const { return problem_; }
-  // Set from when the node rejects this client's key until it answers, or fails in another way. Unlike
-  // problem(), it outlasts the next handshake, which TLS 1.3 completes before the node judges the key.
+  // Set from when the node rejects this client's key until it answers, or fails in another way.
+  // Unlike problem(), it outlasts the next handshake, which TLS 1.3 completes before the node
+  // judges the key.
   const std::optional<Error>& rejection() const { return rejection_; }
   encoding::Protocol protocol() const { return protocol_; }  // of the last connection, if any
   // Whether the node has named the feature on this connection. An older one would close it.
@@ -192,8 +195,8 @@ class NodeConnections {
   void request_cards();
   // The members of this record that have no link, and of which the keeper has heard a card.
   std::vector<home::RosterNode> introduced(const ceremony::EpochRecord& record) const;
-  // The link to a node that find() has, or that introduced() has named. A new one is on trial: find()
-  // has it, and links() only after add().
+  // The link to a node that find() has, or that introduced() has named. A new one is on trial:
+  // find() has it, and links() only after add().
   Link& reach(const ed25519::Point& identity);
   // Link::forget() at every link, also those on trial.
   void forget(std::size_t user);
@@ -205,9 +208,9 @@ class NodeConnections {
   // quickly, and commitments that came ahead.
   signing::Latencies& latencies() { return latencies_; }
   signing::CommitmentCache& commitments() { return commitments_; }
-  // Brief answers save a node work only where it has several requests at once. So a new signing asks
-  // for them while another is under way here, or always after the caller has said that it has more on
-  // other connections. Signing does the counting.
+  // Brief answers save a node work only where it has several requests at once. So a new signing
+  // asks for them while another is under way here, or always after the caller has said that it has
+  // more on other connections. Signing does the counting.
   void count_signing() { ++signings_; }
   void uncount_signing() { --signings_; }
   void expect_several_signings() { expects_several_ = true; }

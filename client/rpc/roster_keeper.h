@@ -52,8 +52,8 @@ class RosterUpdater {
   // Once for each member of this record that the roster lacks.
   void warn_of_unknown_members(const ceremony::EpochRecord& record);
 
-  // Brings each node of `answers` the cards that it lacks, of those that were overheard and of `more`.
-  // Asks nothing where none lacks one. Returns the names of those that did not answer it.
+  // Brings each node of `answers` the cards that it lacks, of those that were overheard and of
+  // `more`. Asks nothing where none lacks one. Returns the names of those that did not answer it.
   std::vector<std::string> carry_cards(NodeConnections& quorum,
                                        const std::vector<NodeDescription>& answers,
                                        std::span<const encoding::Signed> more,

@@ -52,7 +52,8 @@ void Signing::listen_to(Link& link) {
                  if (record_.members.find(identity) != nullptr) quorum_.request_cards();
                  if (!follower_) return;
                  tell(signing::EpochLost{identity, reason});
-                 // Waiting helps where a node is down, but not where all of them reject this client.
+                 // Waiting helps where a node is down, but not where all of them reject this
+                 // client.
                  const auto is_futile = [this](const auto& other) {
                    return !may_ask(*other) || (other->rejection() && other->problem());
                  };

@@ -1,7 +1,9 @@
-// Performs the actions of signing::Follower on connections and timers. Decides nothing. Commitments that a
-// request did not need serve the next one on the same NodeConnections, which is then one round trip; a
-// quorum that signs for the first time asks all nodes, and goes on with the first that answer.
-// An epoch that one request has followed is where the next on these connections begins. Many may be under way on them at once.
+// Performs the actions of signing::Follower on connections and timers. Decides nothing. Commitments
+// that a request did not need serve the next one on the same NodeConnections, which is then one
+// round trip; a quorum that signs for the first time asks all nodes, and goes on with the first
+// that answer.
+// An epoch that one request has followed is where the next on these connections begins. Many may be
+// under way on them at once.
 //
 //   Signing signing(*quorum, record);
 //   signing.fetch_commitments();                   while the evidence is still being made
@@ -50,8 +52,8 @@ class Signing {
   std::map<frost::Identifier, std::string> names() const { return names_; }
 
   // `request` is what every `sign` carries. `ended` is called once, by the loop, with the signature
-  // or a reason why not, unless the Signing goes before that; it may destroy the Signing. Once. Fails as Coordinator::make()
-  // does.
+  // or a reason why not, unless the Signing goes before that; it may destroy the Signing. Once.
+  // Fails as Coordinator::make() does.
   Status begin(signing::Task task, Bytes request, Milliseconds timeout,
                std::function<void(SigningEnd)> ended);
   // begin(), on a quorum's own loop, which it runs until the end.

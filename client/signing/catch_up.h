@@ -1,9 +1,9 @@
 // Finds a root's newest epoch without trusting any single node, and updates nodes that are behind.
 //
 // A client or node that misses a refresh or reshare is left with an old epoch record. Every
-// ceremony produces a signed transcript (`ceremony::SignedTranscript`). `CatchUp` asks nodes to describe
-// their current record, fetches the transcripts of newer records, and delivers them to the nodes
-// that lack them. It does no I/O itself:
+// ceremony produces a signed transcript (`ceremony::SignedTranscript`). `CatchUp` asks nodes to
+// describe their current record, fetches the transcripts of newer records, and delivers them to the
+// nodes that lack them. It does no I/O itself:
 //
 //   CatchUp catch_up({pinned, identities});
 //   for (const Question& question : catch_up.begin(now_ms)) driver.call(question);
@@ -123,8 +123,8 @@ struct Question {
   std::variant<Describe, Fetch, Activate> what;
 };
 
-// The responses: `NodeEpochState` to `Describe`, `ceremony::SignedTranscript` to `Fetch`, and `Taken` to
-// `Activate`.
+// The responses: `NodeEpochState` to `Describe`, `ceremony::SignedTranscript` to `Fetch`, and
+// `Taken` to `Activate`.
 struct Taken {};
 struct EpochDeclined {};  // a refusal of any call, or a malformed response
 struct Reply {

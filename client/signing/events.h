@@ -82,7 +82,8 @@ struct CommitmentsArrived {
   Identifier node;
   Fresh fresh;
 };
-// A node responded to `RequestPartial` with a partial signature. Nothing in it has been verified yet.
+// A node responded to `RequestPartial` with a partial signature. Nothing in it has been verified
+// yet.
 struct PartialArrived {
   Identifier node;
   encoding::Signed partial;

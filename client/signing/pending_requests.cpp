@@ -213,7 +213,8 @@ NewApprovals new_approvals(const statement::Request& request, std::span<const Pe
   for (const PendingEntry& entry : entries) {
     const std::optional<statement::Request> node_request = request_in(entry.pending);
     if (!node_request) continue;
-    // `statement::decode_request()` rejects duplicate evidence, so a node counts once for each approval.
+    // `statement::decode_request()` rejects duplicate evidence, so a node counts once for each
+    // approval.
     for (const statement::Evidence& evidence : node_request->evidence) {
       if (!has_evidence(request, evidence)) holders[evidence].push_back(entry.node);
     }

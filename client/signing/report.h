@@ -129,8 +129,9 @@ std::string fit_to_show(std::string_view untrusted);
 std::string code_name(std::uint32_t code);
 
 // Returns the name that a node uses for itself in verdicts and checkpoints, as needed for
-// `ledger::origin_of()`. If two nodes have the same name, `home::disambiguated_name()` appends the start of
-// the identity key in the roster, as in "charlie-3f2a91c0". This function removes that suffix.
+// `ledger::origin_of()`. If two nodes have the same name, `home::disambiguated_name()` appends the
+// start of the identity key in the roster, as in "charlie-3f2a91c0". This function removes that
+// suffix.
 inline std::string_view own_name(std::string_view roster_name, const ed25519::Point& identity) {
   constexpr std::size_t min_digits = 8;
   const std::size_t dash = roster_name.rfind('-');

@@ -18,8 +18,8 @@
 
 namespace quorate::signing {
 
-// How long a completed signature is delayed for outstanding proofs or, with `Task::calls_all_signers`,
-// for the remaining partials.
+// How long a completed signature is delayed for outstanding proofs or, with
+// `Task::calls_all_signers`, for the remaining partials.
 inline constexpr std::uint64_t proof_timeout_ms = 2000;
 
 class RsaCoordinator : public SignerPool {

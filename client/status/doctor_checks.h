@@ -21,7 +21,8 @@ struct FileFacts {
   std::string problem = {};  // why it can't be used; empty if it can, or is not there
 };
 
-// The SSH certificate that lies beside the home's key; else this machine's, if it has the home's name.
+// The SSH certificate that lies beside the home's key; else this machine's, if it has the home's
+// name.
 struct OwnCertificate {
   std::string path;
   std::string key;  // the .pub file that it certifies
@@ -54,7 +55,8 @@ struct Facts {
   std::vector<std::string> damaged_copies = {};  // a sentence for each copy of a ledger
   bool has_link = false;  // the home was made from one, so the nodes share their people
   std::vector<std::string> expiring_keys = {};  // a sentence for each OpenPGP key
-  // Our units on this machine: those that are enabled and don't run, and timers' whose last run failed.
+  // Our units on this machine: those that are enabled and don't run, and timers' whose last run
+  // failed.
   std::vector<std::string> stopped_units = {};
   std::vector<std::string> failed_units = {};
   // Only in an operator's home.
@@ -63,7 +65,8 @@ struct Facts {
       {};  // a sentence for each under which too few can revoke
 };
 
-// A note is worth knowing, and is no fault: a login that has ended, a root that has no spare node by design.
+// A note is worth knowing, and is no fault: a login that has ended, a root that has no spare node
+// by design.
 enum class Level { problem, note, ok };
 std::string_view name(Level level);
 
@@ -75,9 +78,9 @@ struct Check {
   std::string who = {};   // who types it: `you`, `the operator of bravo`, `an administrator`
 };
 
-// Problems first, then notes, then what is in order. Among problems a cause stands before what follows
-// from it: the home, clocks, nodes, this client's rights, policies, roots, dates. What can't be judged
-// because of an earlier problem is left out.
+// Problems first, then notes, then what is in order. Among problems a cause stands before what
+// follows from it: the home, clocks, nodes, this client's rights, policies, roots, dates. What
+// can't be judged because of an earlier problem is left out.
 std::vector<Check> diagnose(const Facts& facts);
 
 bool has_problem(const std::vector<Check>& checks);

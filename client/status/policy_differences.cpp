@@ -29,7 +29,8 @@ std::vector<std::string> only_in(const Version& version, const Version& other) {
   return names;
 }
 
-// In a tie the larger one is the measure, because drift mostly means that an operator has yet to add something.
+// In a tie the larger one is the measure, because drift mostly means that an operator has yet to
+// add something.
 void compare_versions(Difference::Of of, const std::string& name,
                       const std::vector<Version>& versions, std::vector<Difference>& out) {
   if (versions.empty()) return;

@@ -36,7 +36,8 @@ struct ReportedDetails {
 };
 
 // `members`: of each known root, by name. A profile is compared only among the members of its root.
-// A list that a node left empty, or that may be cut off, is not compared: it may have been too long to tell.
+// A list that a node left empty, or that may be cut off, is not compared: it may have been too long
+// to tell.
 std::vector<Difference> differences_of(const std::vector<ReportedDetails>& reports,
                                        const std::map<std::string, std::set<std::string>>& members);
 

@@ -14,7 +14,8 @@ namespace {
 std::string proof_of(const Task& task) { return task.token + "." + task.thumbprint; }
 ByteArray<32> digest_of(const Task& task) { return acme::proof_digest(proof_of(task)); }
 
-// Without what editors, shells and DNS consoles put around it. A proof has none of these characters.
+// Without what editors, shells and DNS consoles put around it. A proof has none of these
+// characters.
 std::string bare_proof(std::string_view text) {
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
   text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n\""), text.size()));

@@ -16,7 +16,8 @@ namespace {
 using prober::Failure;
 using prober::RecordType;
 
-// Shorter than a validation, so that a server that is silent about AAAA leaves time to connect by A.
+// Shorter than a validation, so that a server that is silent about AAAA leaves time to connect by
+// A.
 constexpr std::uint32_t query_limit_ms = 4'000;
 // Of each family. Each is compared with all of `reach`, on the thread that signs.
 constexpr std::ptrdiff_t addresses_limit = 32;

@@ -156,8 +156,9 @@ class Validations {
   // Fails with `busy`. Otherwise the validation ends in the actions, perhaps in the very next ones.
   Status begin(Wanted wanted, const validation::Settings& settings, const Time& time,
                const ValidationLimits& limits = {});
-  // `answer` is what the prober sent, without the length in front; or `expired`; or any other error,
-  // if the prober could not be reached or hung up. Tickets that are not open are passed over.
+  // `answer` is what the prober sent, without the length in front; or `expired`; or any other
+  // error, if the prober could not be reached or hung up. Tickets that are not open are passed
+  // over.
   void probed(std::uint64_t ticket, const Result<Bytes>& answer, const Time& time);
   ValidationActions take_actions();
 

@@ -1,5 +1,5 @@
-// Whether this node itself stamped an order and saw its names, and enough other members saw them too.
-// Other members' word alone is not enough: whoever has stolen their identity keys can give it.
+// Whether this node itself stamped an order and saw its names, and enough other members saw them
+// too. Other members' word alone is not enough: whoever has stolen their identity keys can give it.
 
 #pragma once
 
@@ -17,8 +17,8 @@ struct Demand {
   std::uint32_t views;
 };
 
-// `evidence_malformed` for more than twice as many witnesses as members; `signature_invalid` for any
-// wrong validation result; then `control_unproven`.
+// `evidence_malformed` for more than twice as many witnesses as members; `signature_invalid` for
+// any wrong validation result; then `control_unproven`.
 Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& self,
                        const ceremony::MemberSet& members, const Demand& demand);
 

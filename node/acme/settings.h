@@ -51,8 +51,8 @@ std::string default_prober(std::string_view node);
 // special network.
 bool is_in_reach(const std::vector<ssh::Network>& reach, ByteView address);
 
-// Those that are tried, in their order: within reach, each once, IPv6 first and then the families in
-// turn, and four at most.
+// Those that are tried, in their order: within reach, each once, IPv6 first and then the families
+// in turn, and four at most.
 std::vector<Bytes> addresses_to_try(const std::vector<ssh::Network>& reach,
                                     const std::vector<Bytes>& addresses);
 

@@ -220,9 +220,9 @@ Result<ceremony::HandoverState> HandOvers::known_here(const ByteArray<32>& root_
 }
 
 // Verifies the notes, and selects a threshold of them from one member set: new members that have
-// finished the hand-over if possible, and otherwise former members. `ceremony::choose_handover()` skips a
-// note that names an unknown revocation root or retirement with too little support, so that one
-// malicious giver can't introduce either.
+// finished the hand-over if possible, and otherwise former members. `ceremony::choose_handover()`
+// skips a note that names an unknown revocation root or retirement with too little support, so that
+// one malicious giver can't introduce either.
 Answered<HandOvers::Collection> HandOvers::choose_notes(const Row& row,
                                                         const std::vector<Signed>& notes,
                                                         std::uint64_t now_s,

@@ -48,7 +48,8 @@ Result<ceremony::Shown> show_waiting(const WaitingFolder& waiting, const config:
   return summary;
 }
 
-// A stranger can call itself anything, so that stands apart from the ceremony, and its warning stays.
+// A stranger can call itself anything, so that stands apart from the ceremony, and its warning
+// stays.
 void print_claims(const WaitingFolder& waiting, const std::vector<ceremony::Shown>& ceremonies) {
   bool has_unknown = false;
   for (const auto& [identity, claim] : waiting.claims()) {
@@ -103,7 +104,8 @@ void await_removal(const WaitingFolder& waiting, const Ids& decided) {
   }
 }
 
-// Ids in, a line of hex for each signature out: one run of ssh-keygen, which asks for a passphrase once.
+// Ids in, a line of hex for each signature out: one run of ssh-keygen, which asks for a passphrase
+// once.
 OwnerProcess::Job signing_job(const std::string& key, OperatorDecision decision) {
   return [key, decision](ByteView ids) -> Result<Bytes> {
     const std::string name_space(decision == OperatorDecision::accept ? ceremony::operator_namespace

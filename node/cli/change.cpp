@@ -68,8 +68,8 @@ void mention_other_edits(const fs::path& directory) {
         << "note: the node's files have earlier changes, which come into force with this one\n";
 }
 
-// The first report after the signal, or that of a node which still waits to start. None: the node has
-// ended, or says nothing.
+// The first report after the signal, or that of a node which still waits to start. None: the node
+// has ended, or says nothing.
 Result<std::optional<setup::ReloadReport>> request_reload(const fs::path& directory,
                                                           const NodeProcess& node) {
   const std::optional<setup::ReloadReport> before = report_of(directory, node);

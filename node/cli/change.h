@@ -1,5 +1,5 @@
-// How every command changes the files of a node: it tries the change in memory, shows it, asks, writes,
-// has the running node reload, and waits until that says that the new files are in force.
+// How every command changes the files of a node: it tries the change in memory, shows it, asks,
+// writes, has the running node reload, and waits until that says that the new files are in force.
 
 #pragma once
 
@@ -37,8 +37,8 @@ struct Reloaded {
 };
 
 // Prints all of it, also why it is not in force. `not_tried`: a dry run, or the operator said no.
-// Nobody waits for somebody else's answer to a question: the lock is taken after it, and the planner
-// is then called again. If what was shown no longer holds, nothing is written.
+// Nobody waits for somebody else's answer to a question: the lock is taken after it, and the
+// planner is then called again. If what was shown no longer holds, nothing is written.
 // A change that changes nothing still reloads, which completes a command that was interrupted.
 Result<Reloaded> change_files(const Arguments& arguments, const Planner& planner);
 // 0 if it is settled or was a dry run; else exit_refused.
@@ -70,8 +70,8 @@ Result<std::string> find_program(const std::string& typed);
 // Whether this user can run the program of `on_waiting`, which may be relative to `directory`.
 Status check_program(const std::filesystem::path& directory, const std::string& program);
 
-// Asks "Type yes to WHAT", and says so on standard error if the answer is another. Fails with `usage`
-// where there is no terminal.
+// Asks "Type yes to WHAT", and says so on standard error if the answer is another. Fails with
+// `usage` where there is no terminal.
 Result<bool> is_confirmed(std::ostream& out, const std::string& action);
 
 // "quorate-node: TEXT" on standard error, after all that was printed before.

@@ -105,9 +105,10 @@ Result<int> diff_policies(const Arguments& arguments);
 //   ...                                       // any number of transactions
 //   QUORATE_CHECK(finish_change(*store));
 
-// A node on SQLite must be stopped. Replicas may run: this takes their lock, for as long as the store is
-// open, and has each read everything again afterwards. It refuses a database from which they would not
-// serve, since that may lack commits, and one that is behind the proof file in `directory`.
+// A node on SQLite must be stopped. Replicas may run: this takes their lock, for as long as the
+// store is open, and has each read everything again afterwards. It refuses a database from which
+// they would not serve, since that may lack commits, and one that is behind the proof file in
+// `directory`.
 Result<std::unique_ptr<store::Store>> store_to_change(const std::filesystem::path& directory);
 
 // Lets the replicas go on. From their next turn on they notice if the database loses the change.

@@ -61,8 +61,8 @@ class MoveReporter {
   std::uint64_t tenth_ = 0;
 };
 
-// A file that was named on the command line, as node.toml names it. Links stay links: a service manager
-// may point one at a new secret.
+// A file that was named on the command line, as node.toml names it. Links stay links: a service
+// manager may point one at a new secret.
 std::string as_seen_from(const fs::path& directory, const std::string& typed) {
   std::error_code ignored;
   const fs::path file = fs::absolute(typed, ignored).lexically_normal();

@@ -1,8 +1,8 @@
 // The process that runs a node, for commands that signal it.
 //
-// After a crash the number in DIR/pid may be another program's, which SIGHUP would end. So the number
-// counts only if the kernel says that the same process holds the lock of this node's database, or
-// that of a replica's folder.
+// After a crash the number in DIR/pid may be another program's, which SIGHUP would end. So the
+// number counts only if the kernel says that the same process holds the lock of this node's
+// database, or that of a replica's folder.
 
 #pragma once
 

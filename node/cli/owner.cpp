@@ -95,9 +95,9 @@ bool has_files_of_root(const ResolvedPath& walk) {
          is_roots("node.toml");
 }
 
-// The folder's files choose a library to load and a program to run. A command that stays root trusts
-// the owners of the folder and of those above it, who can swap it. It refuses only other users' links,
-// and a folder that others can write to.
+// The folder's files choose a library to load and a program to run. A command that stays root
+// trusts the owners of the folder and of those above it, who can swap it. It refuses only other
+// users' links, and a folder that others can write to.
 Result<std::optional<struct stat>> other_owner(const fs::path& directory) {
   if (::geteuid() != 0) return std::optional<struct stat>();
   QUORATE_TRY(const ResolvedPath walk, way_to(directory));

@@ -25,15 +25,15 @@ namespace quorate::node {
 // For a directory that is absent from a folder like /tmp.
 enum class IfAbsent { fail, make };
 
-// For good, with that user's groups and no others. Does nothing unless root runs the command and the
-// folder is another user's, and its files are not root's. A folder that is absent goes by the nearest
-// one above it. Fails with `io`, also if the command stays root, and others can write to the folder or
-// own a link on the way to it.
+// For good, with that user's groups and no others. Does nothing unless root runs the command and
+// the folder is another user's, and its files are not root's. A folder that is absent goes by the
+// nearest one above it. Fails with `io`, also if the command stays root, and others can write to
+// the folder or own a link on the way to it.
 Status become_owner(const std::filesystem::path& directory, IfAbsent if_absent = IfAbsent::fail);
 
-// One job that needs the caller's own rights after become_owner(): signing with root's key, or writing
-// into root's folder. A child process keeps those rights, and can do nothing but that job, once. Where
-// the user does not change there is no child. Start it before any thread.
+// One job that needs the caller's own rights after become_owner(): signing with root's key, or
+// writing into root's folder. A child process keeps those rights, and can do nothing but that job,
+// once. Where the user does not change there is no child. Start it before any thread.
 class OwnerProcess {
  public:
   using Job = std::function<Result<Bytes>(ByteView input)>;

@@ -83,7 +83,8 @@ Status check_not_the_node(const fs::path& directory, const std::vector<wire::Per
   return Done{};
 }
 
-// Words of the command line that are no card, and may be somebody's name: with why they are no card.
+// Words of the command line that are no card, and may be somebody's name: with why they are no
+// card.
 using MaybeNames = std::vector<std::pair<std::string, std::string>>;
 
 Result<Plan> plan_gateway(const Arguments& arguments, const setup::Admission& admission,

@@ -212,8 +212,9 @@ struct LimitKey {
   std::size_t Limits::* of_all = nullptr;  // where this is one client's part of it
 };
 
-// The upper bounds keep the counters within some hundred MB, and connections and validations together within
-// the node's 16,384 file descriptors. Below the lower ones a single ask might never pass.
+// The upper bounds keep the counters within some hundred MB, and connections and validations
+// together within the node's 16,384 file descriptors. Below the lower ones a single ask might never
+// pass.
 constexpr std::array<LimitKey, 17> limit_keys = {{
     {"commits_a_second", &Limits::commits_per_second, 1, 100'000, Takes::reload},
     {"pairs_a_second", &Limits::nonce_pairs_per_second, 1024, 1'000'000, Takes::reload},
@@ -331,8 +332,8 @@ Status add_clients(const PersonFile& person, NodeConfig& config) {
   return Done{};
 }
 
-// libpq judges the rest of the URL when the database is opened. No message quotes it, since somebody
-// may have put a password there.
+// libpq judges the rest of the URL when the database is opened. No message quotes it, since
+// somebody may have put a password there.
 Status read_database(settings::Section& top, NodeConfig& config) {
   constexpr std::string_view password_key = "database_password_file";
   QUORATE_TRY(std::optional<std::string> url, top.text_if_present("database"));

@@ -22,8 +22,8 @@
 
 namespace quorate::config {
 
-// Where a node keeps its data, if not in node.db: `database`, `database_password_file` and `replica`
-// of node.toml.
+// Where a node keeps its data, if not in node.db: `database`, `database_password_file` and
+// `replica` of node.toml.
 
 struct DatabaseSettings {
   std::string url;            // postgresql://…, without a password
@@ -33,13 +33,14 @@ struct DatabaseSettings {
   friend bool operator==(const DatabaseSettings&, const DatabaseSettings&) = default;
 };
 
-// The limits that a large deployment must raise: [limits] of node.toml. Each replica counts for itself.
-// The others are constants, in node/core/rate_limits.h.
+// The limits that a large deployment must raise: [limits] of node.toml. Each replica counts for
+// itself. The others are constants, in node/core/rate_limits.h.
 
 struct Limits {
   // Of a client.
   std::size_t commits_per_second = 200;
-  // Twice what a client can ever hold here. Each takes two multiplications of the core's one thread.
+  // Twice what a client can ever hold here. Each takes two multiplications of the core's one
+  // thread.
   std::size_t nonce_pairs_per_second = 2048;
   // Of an ACME front end.
   std::size_t stamps_per_minute = 6000;
@@ -49,7 +50,8 @@ struct Limits {
   // overnight.
   std::size_t approvals_per_minute = 6000;
 
-  // Validations under way (node/acme/challenge_validation.h), and the connections that they make to one address.
+  // Validations under way (node/acme/challenge_validation.h), and the connections that they make to
+  // one address.
   std::size_t validations = 128;
   std::size_t validations_of_a_client = 48;
   std::size_t probes_of_an_address_per_minute = 600;
@@ -62,7 +64,8 @@ struct Limits {
   std::size_t queue_of_a_client = 128;
   std::size_t rsa_queue = 128;  // asks for an RSA partial that have no answer yet
   std::size_t rsa_queue_of_a_client = 32;
-  // Open at a PKCS#11 token. One is the core's, and each of the others lets a thread make RSA partials.
+  // Open at a PKCS#11 token. One is the core's, and each of the others lets a thread make RSA
+  // partials.
   std::size_t token_sessions = 4;
 
   friend bool operator==(const Limits&, const Limits&) = default;
@@ -137,8 +140,8 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file,
 // What a running node makes of a changed node.toml.
 struct Applied {
   // Clients, persons and their roles, `administrators_needed`, `refresh_every`, `retire_wait`,
-  // `keep_texts`, `archive_after`, `address`, `on_waiting`, `follow`, `offer` and the core's limits as they are wanted;
-  // all else as it is running.
+  // `keep_texts`, `archive_after`, `address`, `on_waiting`, `follow`, `offer` and the core's limits
+  // as they are wanted; all else as it is running.
   NodeConfig config;
   // What differs besides: "name", "quorum", "operator", "listen", "threads", "custody", "memory",
   // "validation", "web", "database", "database_password_file", "replica", and each limit of sockets

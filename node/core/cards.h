@@ -52,8 +52,8 @@ class Cards {
 
   // Stores the newest card of each node in `partners`, and drops all other cards. If there are too
   // many, earlier entries of `partners` have priority. Cards of another quorum, or dated more than
-  // `card_ahead_s` ahead, are ignored. Fails with `io` or an error of `wire::verify_card()`, and then
-  // leaves the cards unchanged.
+  // `card_ahead_s` ahead, are ignored. Fails with `io` or an error of `wire::verify_card()`, and
+  // then leaves the cards unchanged.
   Status take(std::span<const encoding::Signed> received, std::span<const ed25519::Point> partners,
               const std::string& quorum, std::uint64_t now_s);
 

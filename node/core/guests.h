@@ -65,8 +65,8 @@ class Passes {
   bool may_visit(const ed25519::Point& key, std::uint64_t now_ms) const;
   void count_refused_visit(const ed25519::Point& key, std::uint64_t now_ms);
 
-  // Each method charges one use, or returns false if that would exceed the limit. `count_nonce_pairs()`
-  // charges `nonce_pairs_at_once` nonce pairs.
+  // Each method charges one use, or returns false if that would exceed the limit.
+  // `count_nonce_pairs()` charges `nonce_pairs_at_once` nonce pairs.
   [[nodiscard]] bool count_nonce_pairs(const GuestPass& pass, std::uint64_t now_ms);
   [[nodiscard]] bool count_fetch(const GuestPass& pass, std::uint64_t now_ms);
   [[nodiscard]] bool count_signing(const GuestPass& pass, std::uint64_t now_ms);

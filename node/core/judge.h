@@ -1,6 +1,6 @@
-// `RequestValidator` decides whether this node agrees to sign a request. It trusts neither the client nor the
-// other nodes to have checked anything, and it builds the bytes to be signed from the statement
-// itself. The checks run in this order, and the first failure decides the refusal:
+// `RequestValidator` decides whether this node agrees to sign a request. It trusts neither the
+// client nor the other nodes to have checked anything, and it builds the bytes to be signed from
+// the statement itself. The checks run in this order, and the first failure decides the refusal:
 // - Form: the request parses, suits the root, is current, and reuses no SSH serial.
 // - Authentication: the evidence (SSH signatures, ID tokens or ACME results) identifies a
 //   requester.
@@ -134,8 +134,8 @@ class RequestValidator {
   [[nodiscard]] ValidatedRequest judge(const Root& root, const ed25519::Point& client,
                                        const SignCall& call, const Time& time);
   // Validates a request as if it were to be signed in the current epoch, without charging the
-  // policy's limits or noting faults. The decision is in `ValidatedRequest::status`. The method itself fails
-  // if the root cannot sign, if the clock is behind, or with `provider_pending`.
+  // policy's limits or noting faults. The decision is in `ValidatedRequest::status`. The method
+  // itself fails if the root cannot sign, if the clock is behind, or with `provider_pending`.
   Answered<ValidatedRequest> validate_unsigned(const ed25519::Point& client, const Bytes& request,
                                                const RootId& root_id, const Now& now);
   // Does a dry run of a request without evidence, as if `person` had signed it with `key`.

@@ -1,5 +1,5 @@
-// The methods of `RequestValidator` for statements that the policy alone cannot authorize: a root's own
-// certificate, and revocation lists that add a protected entry. These are decided by the
+// The methods of `RequestValidator` for statements that the policy alone cannot authorize: a root's
+// own certificate, and revocation lists that add a protected entry. These are decided by the
 // administrators or operators in node.toml.
 
 #include <algorithm>

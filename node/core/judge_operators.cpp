@@ -1,6 +1,7 @@
-// The methods of `RequestValidator` for a node that follows a root, that is, one that takes people and policy
-// from changes signed by that root. Changes and some other quorum-wide statements need the
-// agreement of this node's own operator, as named in its node.toml. See docs/protocol/changes.md.
+// The methods of `RequestValidator` for a node that follows a root, that is, one that takes people
+// and policy from changes signed by that root. Changes and some other quorum-wide statements need
+// the agreement of this node's own operator, as named in its node.toml. See
+// docs/protocol/changes.md.
 
 #include <algorithm>
 

@@ -234,8 +234,8 @@ struct Published {
   std::uint64_t number;  // number of the newest version that the node now stores
 };
 
-// A stored document, in response to `TrustDocumentQuery`. For signed changes, `newest` is the number of
-// stored changes and `count` is the number of pages.
+// A stored document, in response to `TrustDocumentQuery`. For signed changes, `newest` is the
+// number of stored changes and `count` is the number of pages.
 struct TrustDocument {
   std::uint64_t newest;             // newest version number, or 0 if none is stored
   std::uint32_t count;              // how many documents have the requested number

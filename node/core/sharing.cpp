@@ -338,8 +338,9 @@ Status Core::ReplicaSync::take_policy(PolicyFiles files, const config::NodeConfi
         QUORATE_CHECK(read_again(now));
         QUORATE_CHECK(core_.policy_.take_unrecorded(std::move(files)));
         settings_ = next;
-        // This replica's old policy was not the one in force, so it cannot record a policy change. If
-        // the new settings differ from the node's, it records a start, which names the whole policy.
+        // This replica's old policy was not the one in force, so it cannot record a policy change.
+        // If the new settings differ from the node's, it records a start, which names the whole
+        // policy.
         return transaction.settings == next ? Status(Done{}) : write_start(now);
       });
   if (reloaded) return reloaded;

@@ -1,8 +1,8 @@
 // Replica sync. Several processes can run one node on a shared database, and each caches state that
 // the others may change. `Core::ReplicaSync` therefore wraps each operation of the core in a locked
-// transaction (`LockedTransaction` in node/replication/replica.h). It takes the database server's lock, reloads
-// what other replicas have changed, and runs the same code as a standalone node. The result is
-// released only if the locked transaction ends successfully.
+// transaction (`LockedTransaction` in node/replication/replica.h). It takes the database server's
+// lock, reloads what other replicas have changed, and runs the same code as a standalone node. The
+// result is released only if the locked transaction ends successfully.
 //
 // A replica serves only while its settings match those in force for the node. This header is
 // internal to node/core.
@@ -71,8 +71,8 @@ class Core::ReplicaSync {
 
   // Runs `work` under the database lock. If this fails, the results of `work` must not be released.
   Status in_locked_transaction(replication::Length length, const Now& now, const Work& work);
-  // Like `in_locked_transaction()`, but first ensures that this replica has the node's settings, is up to date,
-  // and has recorded its start.
+  // Like `in_locked_transaction()`, but first ensures that this replica has the node's settings, is
+  // up to date, and has recorded its start.
   Status serve(replication::Length length, const Now& now, const Work& work);
   Status prepare_to_serve(const LockedTransaction& transaction, const Now& now);
   Status read_again(const Now& now);

@@ -168,8 +168,8 @@ struct PartialOrder {
   PeerKey peer;
   frost::Package package;
   // The number of new commitments to return with the partial signature, as far as the pool has
-  // capacity under `EvictionPolicy::old`. A peer that is well stocked (`NoncePool::has_plenty()`) gets at
-  // most one.
+  // capacity under `EvictionPolicy::old`. A peer that is well stocked (`NoncePool::has_plenty()`)
+  // gets at most one.
   std::size_t fresh = 0;
 };
 struct MadePartial {

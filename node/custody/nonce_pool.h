@@ -87,8 +87,8 @@ class NoncePool {
   void watch(const Clocks& clocks);
 
   // Returns how many of the `wanted` pairs `fill()` would generate now, or fails with `busy` if it
-  // would generate none. `wanted` must be at least 1. With `EvictionPolicy::oldest`, the call fails only
-  // if other owners occupy the entire pool.
+  // would generate none. `wanted` must be at least 1. With `EvictionPolicy::oldest`, the call fails
+  // only if other owners occupy the entire pool.
   Result<std::size_t> room(const NonceOwner& owner, std::size_t wanted, EvictionPolicy eviction,
                            const Clocks& clocks);
   // Returns whether `owner` has as many recent pairs as a client can use: a full stock, plus one

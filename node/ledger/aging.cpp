@@ -27,7 +27,8 @@ bool may_come_again(const ledger::Record& record, std::uint64_t horizon_ms) {
   return horizon_ms < one_day_ms || verdict->not_after >= (horizon_ms - one_day_ms) / 1000;
 }
 
-// Others are written also while the clock is far behind, and say nothing of the records before them.
+// Others are written also while the clock is far behind, and say nothing of the records before
+// them.
 bool has_checked_time(const ledger::Record& record) {
   return std::holds_alternative<ledger::Verdict>(record.body) ||
          std::holds_alternative<Start>(record.body);
@@ -96,8 +97,8 @@ void Aging::drop_work() {
   leftovers_erased_at_.reset();
 }
 
-// Whoever has claimed the folder since may have erased texts that these files have, or have finished
-// the same work, or have left files of its own.
+// Whoever has claimed the folder since may have erased texts that these files have, or have
+// finished the same work, or have left files of its own.
 Status Aging::follow_claim() {
   if (!is_shared()) return Done{};
   Result<std::uint64_t> newest = archive_.newest_claim();
@@ -279,8 +280,8 @@ Result<bool> Aging::erase_files(std::uint64_t horizon_ms) {
   return true;
 }
 
-// Without a round trip for each segment. It looks at the one before, too: a failover may have lost the
-// newest erasures.
+// Without a round trip for each segment. It looks at the one before, too: a failover may have lost
+// the newest erasures.
 Status Aging::find_first_with_texts() {
   const std::uint64_t from = first_with_texts_ > 0 ? first_with_texts_ - 1 : 0;
   QUORATE_TRY(first_with_texts_, archive_.next_with_texts(from));

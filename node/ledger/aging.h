@@ -2,15 +2,16 @@
 // texts are erased (`keep_texts`), and they move to the archive (`archive_after`).
 //
 // Each call does a few milliseconds of work, in transactions of its own, and says whether more is
-// left. Call them between batches, outside of transactions. Where nothing is due they write nothing,
-// and read a few rows. One that fails (`io`, `ledger_rewritten`) has lost nothing, and begins its
-// piece of work again at the next call, which should not be soon.
+// left. Call them between batches, outside of transactions. Where nothing is due they write
+// nothing, and read a few rows. One that fails (`io`, `ledger_rewritten`) has lost nothing, and
+// begins its piece of work again at the next call, which should not be soon.
 //
-// Age is counted by the horizon. A leaf is old once it and all before it are. One dated over a day beyond
-// the horizon may be of a wrong clock: it is also old once a later start or verdict is.
+// Age is counted by the horizon. A leaf is old once it and all before it are. One dated over a day
+// beyond the horizon may be of a wrong clock: it is also old once a later start or verdict is.
 //
-// On a database that replicas share, call them with the server's lock held. Between two calls another
-// process may do the same work, or erase(): each call sees whether what it has half done still holds.
+// On a database that replicas share, call them with the server's lock held. Between two calls
+// another process may do the same work, or erase(): each call sees whether what it has half done
+// still holds.
 
 #pragma once
 
@@ -37,9 +38,10 @@ class Aging {
 
   // Writes `found` for each full run of leaves. Always needed.
   Result<bool> index_some();
-  // Erases what erase() does, of the leaves that are more than `keep_ms` old and whose requests have
-  // been over for a day. A file of the archive of which only a part is old is written anew once a day.
-  // Call it also where `keep_texts` is off (0): the files then lose what was erased before.
+  // Erases what erase() does, of the leaves that are more than `keep_ms` old and whose requests
+  // have been over for a day. A file of the archive of which only a part is old is written anew
+  // once a day. Call it also where `keep_texts` is off (0): the files then lose what was erased
+  // before.
   Result<bool> erase_some(std::uint64_t horizon_ms, std::uint64_t keep_ms);
   // Moves the segments whose leaves are more than `after_ms` old. Call it also where the archive is
   // off (0): it finishes what an earlier run has left. Only the first `seen_by_all` segments lose

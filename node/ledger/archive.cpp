@@ -54,7 +54,8 @@ std::optional<std::uint64_t> number_at_front(std::string_view text) {
   return number;
 }
 
-// None, unless that is an unfinished file of this segment. 0 for one from before the move to a server.
+// None, unless that is an unfinished file of this segment. 0 for one from before the move to a
+// server.
 std::optional<std::uint64_t> claim_in(std::string_view name, std::uint64_t segment) {
   if (!name.ends_with(unfinished)) return std::nullopt;
   const std::string_view stem = name.substr(0, name.size() - unfinished.size());
@@ -250,8 +251,8 @@ Result<Archive::LeftOver> Archive::find_left_over() {
   return found;
 }
 
-// The commit shows that this process had the lock when it listed the folder. So none of those files is
-// a later claim's.
+// The commit shows that this process had the lock when it listed the folder. So none of those files
+// is a later claim's.
 Status Archive::claim_and_sweep(const LeftOver& left_over) {
   QUORATE_TRY(const std::uint64_t newest, newest_claim());
   // A failover may have lost claims whose files are there.

@@ -2,8 +2,8 @@
 // leaves [N << level, (N + 1) << level) in `archive/N.leaves`, and their texts in `archive/N.texts`
 // (segment_file.h has the format). The table `segment` says which there are: always the first ones.
 //
-// The database keeps the hash over each segment. Every leaf that is read here is checked against it,
-// and every text against its salted hash by the ledger. A file that is missing or damaged fails
+// The database keeps the hash over each segment. Every leaf that is read here is checked against
+// it, and every text against its salted hash by the ledger. A file that is missing or damaged fails
 // only those reads that need it, with `io`, and state() names it.
 //
 // A segment comes into being in this order, of which a crash may leave any beginning:
@@ -13,8 +13,8 @@
 // Files that are not noted are removed by sweep().
 //
 // Replicas share the folder as they share the database. The server's lock does not guard files: a
-// process that was frozen has lost the lock when it wakes, and still does the next thing that it meant
-// to do. So nothing that it may mean to do is harmful later:
+// process that was frozen has lost the lock when it wakes, and still does the next thing that it
+// meant to do. So nothing that it may mean to do is harmful later:
 //   - Before it changes the folder, a process stores a new number, its claim, and removes all
 //     unfinished files. Its own have that number in their names, so no name is used twice.
 //   - It renames a file only if it still had the claim after it had made that file. So once another
@@ -119,15 +119,15 @@ class Archive {
 
   // --- a folder that replicas share; with the server's lock held, and outside of transactions
 
-  // Before files are written or removed. It commits, and sweeps: also this process's unfinished files.
-  // Without a server this and check_claim() do nothing.
+  // Before files are written or removed. It commits, and sweeps: also this process's unfinished
+  // files. Without a server this and check_claim() do nothing.
   Status claim();
   // Fails with `io` unless the newest claim is this process's.
   Status check_claim();
   // Of any process. 0: there was none.
   Result<std::uint64_t> newest_claim();
-  // A replica that can't read a new segment says so, and the one that would delete its rows compares
-  // two readings of the count. complain() commits.
+  // A replica that can't read a new segment says so, and the one that would delete its rows
+  // compares two readings of the count. complain() commits.
   Status complain();
   Result<std::uint64_t> complaints();
 

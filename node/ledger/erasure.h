@@ -26,25 +26,27 @@ struct Erased {
   std::uint64_t still_valid = 0;  // older records that keep their texts until their requests expire
 };
 
-// Of all records whose time is before `before_ms`, in the tables of every layout and in the archive.
-// A stored answer is kept as long as its statement can be asked for again (`now_ms`), and a profile or
-// a list of people as long as any record under which it was in force.
+// Of all records whose time is before `before_ms`, in the tables of every layout and in the
+// archive. A stored answer is kept as long as its statement can be asked for again (`now_ms`), and
+// a profile or a list of people as long as any record under which it was in force.
 //
 // It works a piece at a time; where it fails (`io`, `ledger_rewritten`), calling it again does the
 // rest. If a file of the archive is missing, it erases nothing.
 //
-// In a file: not beside an Aging. On a server: with its lock held. Replicas may run meanwhile, so the
-// profiles and people that are in force stay, and files that one has half written are discarded.
+// In a file: not beside an Aging. On a server: with its lock held. Replicas may run meanwhile, so
+// the profiles and people that are in force stay, and files that one has half written are
+// discarded.
 Result<Erased> erase(store::Store& store, Ledger& ledger, std::uint64_t before_ms,
                      std::uint64_t now_ms, const Progress& progress);
 
-// SQLite zeroes a deleted row, but not the copies that it left when it moved that row between pages.
-// This writes the whole file anew, and needs room for two more of its size. Close the database next.
+// SQLite zeroes a deleted row, but not the copies that it left when it moved that row between
+// pages. This writes the whole file anew, and needs room for two more of its size. Close the
+// database next.
 Status rewrite_file(sql::Database& database);
 
-// Erases the rows that stand for records, within one transaction of the caller's. In a file each goes at
-// once. On a server texts are gathered, since a round trip for each would keep the other replicas
-// waiting. Inside node/ledger only.
+// Erases the rows that stand for records, within one transaction of the caller's. In a file each
+// goes at once. On a server texts are gathered, since a round trip for each would keep the other
+// replicas waiting. Inside node/ledger only.
 
 class RowEraser {
  public:
@@ -52,8 +54,8 @@ class RowEraser {
   RowEraser(store::Store& store, Erased& erased)
       : store_(store), erased_(erased), gathers_(store.database().server() != nullptr) {}
 
-  // What stands for one record in other tables than `text`, but for its profile. `may_be_old_text`: it is
-  // from before layout 4. The leaves ascend from call to call.
+  // What stands for one record in other tables than `text`, but for its profile. `may_be_old_text`:
+  // it is from before layout 4. The leaves ascend from call to call.
   Status erase_beside(std::uint64_t index, const ledger::Record& record, bool may_be_old_text);
   Status erase_statement(const Hash& request_id);
   Status erase_old_text(const Hash& salted_hash);

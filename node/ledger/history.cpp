@@ -20,7 +20,8 @@ constexpr std::size_t frame_of_answer = 64;
 // Of a verdict, in bytes.
 constexpr std::size_t usual_leaf = 320;
 constexpr std::size_t usual_texts = 640;
-// Each text of a leaf from before layout 4 costs a round trip to a server, while other replicas wait.
+// Each text of a leaf from before layout 4 costs a round trip to a server, while other replicas
+// wait.
 constexpr std::uint64_t old_texts_of_answer = 128;
 
 // What an answer may still hold.

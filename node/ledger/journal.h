@@ -100,8 +100,8 @@ class Journal {
           std::uint64_t latest_ms)
       : ledger_(ledger), identity_(identity), salts_(entropy), latest_ms_(latest_ms) {}
 
-  // Requests that had ended a day before this time may be forgotten (node/ledger/maintenance.h). A clock
-  // that is further behind would bring them to life.
+  // Requests that had ended a day before this time may be forgotten (node/ledger/maintenance.h). A
+  // clock that is further behind would bring them to life.
   void set_horizon_ms(std::uint64_t horizon_ms) { horizon_ms_ = horizon_ms; }
 
   // For a record that another process of this node wrote.
@@ -136,8 +136,8 @@ class Journal {
 
   // An encoded ledger::Receipt. After the commit only: what is not durable does not leave.
   Result<Bytes> receipt(std::uint64_t leaf, ledger::Ledger::RangeRoots* read = nullptr);
-  // Signs a verdict that is about to be answered. It has its receipt: the node signs only what it found
-  // to lead to its checkpoint. May run on any thread.
+  // Signs a verdict that is about to be answered. It has its receipt: the node signs only what it
+  // found to lead to its checkpoint. May run on any thread.
   void sign(ledger::SignedVerdict& verdict) const;
 
  private:

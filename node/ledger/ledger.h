@@ -21,8 +21,8 @@
 // The oldest leaves, and the lower hashes over them, may have moved to the archive (aging.h). All
 // calls read there too, and fail with `io` where they need a file that is missing or damaged.
 //
-// Where replicas share the database, what is in memory holds until another of them commits: then call
-// read_again(). There the rows of a proof are read together, and ranges of leaves in pages.
+// Where replicas share the database, what is in memory holds until another of them commits: then
+// call read_again(). There the rows of a proof are read together, and ranges of leaves in pages.
 
 #pragma once
 
@@ -138,9 +138,9 @@ class Ledger {
   Result<std::vector<Hash>> consistency_path(std::uint64_t earlier, std::uint64_t size,
                                              RangeRoots* read = nullptr);
 
-  // Every leaf, every stored hash, the checkpoint, the archive; whether each stored verdict is the one in its
-  // leaf; and the checkpoints of others that were cosigned. Fails as open() does. In O(n) time, and
-  // memory that does not grow.
+  // Every leaf, every stored hash, the checkpoint, the archive; whether each stored verdict is the
+  // one in its leaf; and the checkpoints of others that were cosigned. Fails as open() does. In
+  // O(n) time, and memory that does not grow.
   Status verify_all(const Progress& progress);
 
  private:
@@ -209,8 +209,8 @@ class Ledger {
   // Root over the leaves [from, to), where `from` is a multiple of the first split's size.
   Result<Hash> range_root(std::uint64_t from, std::uint64_t to, RangeRoots* read);
   Result<std::vector<Hash>> range_roots(std::span<const Range> ranges, RangeRoots* read);
-  // On a server: adds to `read` what the database has of the subtrees in these ranges, with one query
-  // as a rule, and returns the leaves among them. What it does not find is left to subtree().
+  // On a server: adds to `read` what the database has of the subtrees in these ranges, with one
+  // query as a rule, and returns the leaves among them. What it does not find is left to subtree().
   Result<Leaves> read_together(std::span<const Range> ranges, RangeRoots& read);
 
   sql::Database& database_;

@@ -61,11 +61,13 @@ void Maintenance::follow(const Time& time) {
       std::max<std::int64_t>(time.monotonic_ms - followed_at_ms_.value_or(time.monotonic_ms), 0));
   followed_at_ms_ = time.monotonic_ms;
   const std::uint64_t furthest_ms = horizon_ms_ + passed_ms + std::min(passed_ms, ms_of_hour);
-  // A replica whose clock was ahead wrote nothing meanwhile. What it gained must not reach the others.
+  // A replica whose clock was ahead wrote nothing meanwhile. What it gained must not reach the
+  // others.
   horizon_ms_ = std::clamp(time.wall_ms, is_shared() ? stored_ms_ : horizon_ms_, furthest_ms);
 }
 
-// The stored horizon covers all that this database has lost by pruning, so it is safe to follow it down.
+// The stored horizon covers all that this database has lost by pruning, so it is safe to follow it
+// down.
 Status Maintenance::read_again() {
   QUORATE_TRY(const auto stored, store::Horizon(store_.database()).time_ms());
   if (!stored) return Done{};
@@ -197,7 +199,8 @@ Result<bool> Maintenance::archive_some(const Time& time, const Ages& ages) {
   return aging_.archive_some(stored_ms_, after_ms, seen_by_all_);
 }
 
-// If each replica had a folder of its own, the keeper's disk would have the only copy of those leaves.
+// If each replica had a folder of its own, the keeper's disk would have the only copy of those
+// leaves.
 Status Maintenance::hear_complaints(const Time& time) {
   QUORATE_TRY(const ledger::Extent archived, ledger_.archive().extent());
   if (archived.segments <= seen_by_all_) {

@@ -7,14 +7,15 @@
 //   QUORATE_CHECK(maintenance.keep());                  // in the stop's transaction
 //
 // Age is counted by the horizon, never by the clock. The horizon follows the clock forward, at most
-// twice as fast as the clock since boot runs. So a clock that is far ahead for less than a day moves
-// it less than a day too far, and rows outlast their requests by a day. A node that was stopped for
-// three weeks needs three weeks to catch up, and only keeps more rows meanwhile.
+// twice as fast as the clock since boot runs. So a clock that is far ahead for less than a day
+// moves it less than a day too far, and rows outlast their requests by a day. A node that was
+// stopped for three weeks needs three weeks to catch up, and only keeps more rows meanwhile.
 //
 // The horizon is stored with the rows that it deletes, and else once an hour. A crash loses the
 // rest, by which nothing was deleted.
 //
-// Of the replicas that share a database, one is the keeper and does this work, in its turns at the lock:
+// Of the replicas that share a database, one is the keeper and does this work, in its turns at the
+// lock:
 //
 //   QUORATE_CHECK(maintenance.read_again());            // in any turn, after another replica has committed
 //   if (!maintenance.is_due(time)) return;              // outside of a turn; if it is due, take one
@@ -66,7 +67,8 @@ class Maintenance {
   Maintenance(store::Store& store, ledger::Ledger& ledger, ledger::SegmentShape shape)
       : store_(store), ledger_(ledger), aging_(store, ledger, shape) {}
 
-  // Writes nothing. A clock that is vouched for sets the horizon, either way. All three fail with `io`.
+  // Writes nothing. A clock that is vouched for sets the horizon, either way. All three fail with
+  // `io`.
   Status load(const Time& time, Confirmed vouched);
   Status begin(const Time& time);
   Status keep();
@@ -86,13 +88,14 @@ class Maintenance {
 
   // --- on a database that replicas share
 
-  // Takes up the stored horizon: a higher one, and one that another replica's start has set back. Work
-  // that is half done goes on, since Aging sees by itself whether it was overtaken. Fails with `io`.
+  // Takes up the stored horizon: a higher one, and one that another replica's start has set back.
+  // Work that is half done goes on, since Aging sees by itself whether it was overtaken. Fails with
+  // `io`.
   Status read_again();
   // Whether a turn is worth taking. Does not ask the database.
   bool is_due(const Time& time);
-  // The work of a replica that is not the keeper: it measures, and looks at the archive. If it can't
-  // read the newest segment it says so in the database, and the keeper leaves the rows there.
+  // The work of a replica that is not the keeper: it measures, and looks at the archive. If it
+  // can't read the newest segment it says so in the database, and the keeper leaves the rows there.
   void watch(const Time& time);
   // Drops what is half done; nothing is due for a second. Does not ask the database.
   void stand_by(const Time& time);

@@ -79,7 +79,8 @@ Status put_old_rows(sql::Database& database, const StoredVerdict& stored,
   return Done{};
 }
 
-// In the order of their leaves: an older release takes the row that was written last for the newest.
+// In the order of their leaves: an older release takes the row that was written last for the
+// newest.
 Result<std::uint64_t> write_verdicts_back(store::Store& store, ledger::Ledger& ledger,
                                           const VerdictKey& key) {
   QUORATE_TRY(Query leaves, store.database().query("SELECT leaf FROM answer ORDER BY leaf"));

@@ -18,9 +18,10 @@ namespace quorate::node {
 // commit on, older releases do not open the file. Fails with `io`.
 Status upgrade_format(store::Store& store, std::uint64_t ledger_size, std::uint64_t horizon_ms);
 
-// Of a node that does not run, in layout 4; the store is of no use afterwards. Checks the whole ledger.
-// Then, in one transaction, it writes all rows into the old tables, signed once their MACs have held,
-// and empties the new ones. Returns how many verdicts that were. Fails, and changes nothing, with
+// Of a node that does not run, in layout 4; the store is of no use afterwards. Checks the whole
+// ledger. Then, in one transaction, it writes all rows into the old tables, signed once their MACs
+// have held, and empties the new ones. Returns how many verdicts that were. Fails, and changes
+// nothing, with
 //   usage              the archive has a segment, or the database is on a server
 //   ledger_rewritten   the ledger, or a stored verdict, is not what this node wrote
 //   io

@@ -7,10 +7,11 @@
 //
 //   N.leaves   a part for each block: u32 length ‖ leaf, for each leaf. Its hash is the root of the
 //              tree over them, so the table leads to the segment's root, which the database has.
-//   N.texts    a part for each block: u32 length ‖ store::encode_texts(), for each leaf. Then as many
-//              parts that say where statements are: u64 store::short_id() ‖ u32 place of the leaf in
-//              the segment, for each request id whose first byte is this part's, modulo their number.
-//              A part's hash is segment_checksum(), so that damage is not taken for an erased text.
+//   N.texts    a part for each block: u32 length ‖ store::encode_texts(), for each leaf. Then as
+//              many parts that say where statements are: u64 store::short_id() ‖ u32 place of the
+//              leaf in the segment, for each request id whose first byte is this part's, modulo
+//              their number. A part's hash is segment_checksum(), so that damage is not taken for
+//              an erased text.
 
 #pragma once
 
@@ -130,8 +131,8 @@ class PartWriter {
   std::uint64_t synced_ = 0;
 };
 
-// Write the files of a segment a leaf at a time, with one block in memory. All fail with `io`, and are
-// then good for nothing but abandon().
+// Write the files of a segment a leaf at a time, with one block in memory. All fail with `io`, and
+// are then good for nothing but abandon().
 
 class LeavesWriter {
  public:

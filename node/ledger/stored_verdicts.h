@@ -26,12 +26,13 @@
 
 namespace quorate::node {
 
-// A verdict as the node remembers it, and the node's own word for that. Whoever has the database, and
-// not the identity key, can make no approval that is used again, no token that is not judged for its
-// time again, and no record that the node would sign.
+// A verdict as the node remembers it, and the node's own word for that. Whoever has the database,
+// and not the identity key, can make no approval that is used again, no token that is not judged
+// for its time again, and no record that the node would sign.
 //
-// The word is a MAC over the row of `answer`, the leaf's number and its record. A row that was copied
-// from an older layout keeps the signatures that it had there: a MAC would bless a forged one.
+// The word is a MAC over the row of `answer`, the leaf's number and its record. A row that was
+// copied from an older layout keeps the signatures that it had there: a MAC would bless a forged
+// one.
 
 // A piece of evidence that a pending or approving verdict lists.
 struct ListedEvidence {
@@ -79,8 +80,8 @@ class VerdictKey {
   explicit VerdictKey(const ed25519::SigningKey& identity);
 
   store::AnswerRow row_of(const StoredVerdict& stored) const;
-  // `stored_leaf` is what the ledger has at `leaf`. Fails with `ledger_rewritten` unless this node wrote the
-  // row for it.
+  // `stored_leaf` is what the ledger has at `leaf`. Fails with `ledger_rewritten` unless this node
+  // wrote the row for it.
   Result<StoredVerdict> open(std::uint64_t leaf, ledger::Leaf stored_leaf,
                              store::AnswerRow row) const;
   // For the way back to an older layout, of what open() has returned.
@@ -101,16 +102,16 @@ class StoredVerdicts {
                  const ed25519::SigningKey& identity)
       : store_(store), ledger_(ledger), journal_(journal), key_(identity) {}
 
-  // Of all persons, the oldest first, those of an open transaction among them. One look-up for a new
-  // request. Fails with `ledger_rewritten` if one of them is not what this node wrote.
+  // Of all persons, the oldest first, those of an open transaction among them. One look-up for a
+  // new request. Fails with `ledger_rewritten` if one of them is not what this node wrote.
   Result<std::vector<StoredVerdict>> of_request(std::uint64_t not_after,
                                                 const encoding::Hash& request_id);
   // Before one of those is given out again: `ledger_rewritten` unless these very bytes lead to the
   // root. A MAC also holds for a row of a transaction that was never committed.
   Status check_in_ledger(const StoredVerdict& stored);
 
-  // Appends `stored.verdict` to the ledger, and fills in `leaf` and `record`. `texts` stand behind its
-  // salted hashes; `certificate` is the SSH certificate that it approves.
+  // Appends `stored.verdict` to the ledger, and fills in `leaf` and `record`. `texts` stand behind
+  // its salted hashes; `certificate` is the SSH certificate that it approves.
   Status write(StoredVerdict& stored, std::span<const store::ErasableText> texts,
                const std::optional<store::Serials::Certificate>& certificate,
                std::uint64_t clock_ms);

@@ -12,13 +12,13 @@ namespace quorate::policy {
 // Profile by profile, what it allows and what it takes: lines that end with a line feed.
 std::string formatted(const Policy& policy);
 
-// What the file allows, and its author may not have meant, a sentence each: profiles that nobody can
-// use yet; members whom no file defines; logins that can't succeed; who must always name the profile,
-// because several could take them; who could get more certificates than can be revoked; and what a
-// profile for ACME risks.
+// What the file allows, and its author may not have meant, a sentence each: profiles that nobody
+// can use yet; members whom no file defines; logins that can't succeed; who must always name the
+// profile, because several could take them; who could get more certificates than can be revoked;
+// and what a profile for ACME risks.
 std::vector<std::string> warnings(const Policy& policy);
-// The profiles whose certificates last over 366 days, and longer than the ledger knows whose they are.
-// The reader of node.toml warns about shorter ones.
+// The profiles whose certificates last over 366 days, and longer than the ledger knows whose they
+// are. The reader of node.toml warns about shorter ones.
 std::vector<std::string> erasure_warnings(const Policy& policy, std::uint64_t keep_texts_s);
 
 // What must change in `before` so that it means what `after` means: a line each, empty where they

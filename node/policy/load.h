@@ -38,7 +38,8 @@ Status join_groups(const config::PersonFile& file, Contents& contents);
 ledger::Hash hash_of_files(std::string_view text, const DropIns& drop_ins,
                            const Contents& contents);
 
-// load_people.cpp and load_profile.cpp: settle_...() once all profiles are read. They can be repeated.
+// load_people.cpp and load_profile.cpp: settle_...() once all profiles are read. They can be
+// repeated.
 Status read_login(Section& section, const std::string& file, const oidc::Issuer& issuer,
                   Contents& contents);
 Status check_login(const LoginRule& login, const Contents& contents);
@@ -59,7 +60,8 @@ void note_lines(const Section& section, const std::string& prefix, const setting
                 Profile& profile);
 
 // warnings.cpp: the profile's templates and counts can be met by somebody. What depends on who is
-// there at present is only a warning: a policy that failed to load would keep a dismissed person in.
+// there at present is only a warning: a policy that failed to load would keep a dismissed person
+// in.
 Status check_sound(const Section& section, const Profile& profile, Contents& contents);
 
 // The part of it that refuses a template which the profile's evidence can't fill safely.
@@ -81,7 +83,8 @@ Result<std::string> read_claim_text(Section& section, std::string_view key);
 Result<std::string> read_new_name(Section& section, const std::string& file,
                                   const std::string& noun, Contents& contents);
 
-// A list that is not empty, none of it twice. `expectation` is what messages call one: "a principal".
+// A list that is not empty, none of it twice. `expectation` is what messages call one: "a
+// principal".
 Result<std::vector<Item>> read_list(Section& section, std::string_view key,
                                     std::string_view expectation);
 

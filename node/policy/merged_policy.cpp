@@ -103,7 +103,8 @@ void MergedPolicy::add_name(const std::string& name, const changes::Heads& heads
   contents_->persons.push_back(std::move(person));
 }
 
-// A group or issuer that the policy lacks gives nothing, and is no problem: the two change separately.
+// A group or issuer that the policy lacks gives nothing, and is no problem: the two change
+// separately.
 bool MergedPolicy::add_attribute(const changes::Attribute& attribute, Person& person) {
   using changes::Field;
   const std::string& value = attribute.value;

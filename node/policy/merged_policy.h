@@ -21,9 +21,9 @@ class MergedPolicy {
  public:
   MergedPolicy(Policy local, const changes::ChangeSet& set);
 
-  // The fast path for admissions. `names` are those with new entries in `set`. If they affect nobody
-  // who is here, it appends them to the persons of policy(). Otherwise it changes nothing and returns
-  // false, and the caller merges anew.
+  // The fast path for admissions. `names` are those with new entries in `set`. If they affect
+  // nobody who is here, it appends them to the persons of policy(). Otherwise it changes nothing
+  // and returns false, and the caller merges anew.
   [[nodiscard]] bool add_newcomers(const changes::ChangeSet& set,
                                    const std::set<std::string>& names);
 
@@ -49,7 +49,8 @@ class MergedPolicy {
   std::map<std::string, std::string> problems_;
 };
 
-// Whether a node without local files would apply all of these entries. Fails with `field_not_allowed`.
+// Whether a node without local files would apply all of these entries. Fails with
+// `field_not_allowed`.
 Status check_applies(const changes::Entries& entries);
 
 }  // namespace quorate::policy

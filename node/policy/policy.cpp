@@ -75,8 +75,8 @@ Status read_files(std::vector<ParsedFile>& files, std::span<const config::Person
   return settle_logins(contents);
 }
 
-// In the order of docs/protocol/README.md: the first that fails is the answer, so that two nodes with one
-// policy refuse alike.
+// In the order of docs/protocol/README.md: the first that fails is the answer, so that two nodes
+// with one policy refuse alike.
 Check first_breach(const Case& context) {
   const Rules* rules = context.profile.rules.get();
   Check violation = check_lifetime(context);

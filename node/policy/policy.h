@@ -1,5 +1,5 @@
-// What this node signs for whom: DIR/policy.toml, read strictly and judged by. docs/reference/policy.md is
-// the operator's page.
+// What this node signs for whom: DIR/policy.toml, read strictly and judged by.
+// docs/reference/policy.md is the operator's page.
 //
 //   QUORATE_TRY(Policy policy, Policy::load(text, "policy.toml"));
 //   validate_evidence(request, statement, policy, tokens)   2xx; a Policy is the node's list of people
@@ -145,9 +145,9 @@ class Policy final : public statement::People {
   // For a node's details, in the order and within the limits of proto/wire.
   // A profile is listed once, with the root that it names.
   const std::vector<wire::ProfileDigest>& profile_digests() const;
-  // With `members`, which not every client may see. The hash covers the members, their keys, subjects
-  // and accounts, and the claims, with issuers by URL. Order and file make no difference to it.
-  // The first call computes them, so only one thread may ask.
+  // With `members`, which not every client may see. The hash covers the members, their keys,
+  // subjects and accounts, and the claims, with issuers by URL. Order and file make no difference
+  // to it. The first call computes them, so only one thread may ask.
   const std::vector<wire::GroupDigest>& group_digests() const;
   const std::vector<wire::Login>& logins() const;
   // Without `id`, which only the node's store knows. Of a chain, each step is listed.
@@ -166,8 +166,8 @@ class Policy final : public statement::People {
   [[nodiscard]] Decision judge(const Facts& facts, const Limits& limits) const;
 
   // Whether some profile of that root, and of that kind, has a requester and enough approvers. For
-  // revocation lists it must let them add anything. Fails with `revoked` where only `is_out` prevents
-  // that, and else with `requester_not_allowed`. The reason names nobody.
+  // revocation lists it must let them add anything. Fails with `revoked` where only `is_out`
+  // prevents that, and else with `requester_not_allowed`. The reason names nobody.
   using IsOut =
       std::function<bool(const std::string& person, const std::optional<ssh::PublicKey>& key)>;
   Status check_somebody_can(std::string_view root, std::optional<statement::Kind> kind,
@@ -176,19 +176,20 @@ class Policy final : public statement::People {
   bool has_profile_for(const std::string& person, std::string_view root,
                        statement::Kind kind) const;
 
-  // hash("policies", ...) over all profiles, and over the changes if there are any: records of type 3 and 4.
+  // hash("policies", ...) over all profiles, and over the changes if there are any: records of type
+  // 3 and 4.
   ledger::Hash policies() const;
   // Those for access statements, in the file's order; of very many the first.
   std::vector<AccessProfile> access_profiles() const;
   // Whether the statement names a profile under which `rev` is another quorum's list.
   bool is_foreign(const statement::Statement& statement) const;
-  // Those for certificates: whoever has a verdict alone learns from them how long its certificate can
-  // last. Canonical JSON.
+  // Those for certificates: whoever has a verdict alone learns from them how long its certificate
+  // can last. Canonical JSON.
   std::vector<std::string> certificate_profiles() const;
   // Canonical JSON of persons, groups, issuers and successors: what a record of type 7 hashes.
   const std::string& people_json() const;
-  // SHA-256 of the text, or a hash of it and the drop-ins if there are any: a stored approval stands
-  // under these very files only. Zeros for none().
+  // SHA-256 of the text, or a hash of it and the drop-ins if there are any: a stored approval
+  // stands under these very files only. Zeros for none().
   const ledger::Hash& file_hash() const;
 
   // What the file says, for node/policy.

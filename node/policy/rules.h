@@ -47,8 +47,8 @@ class Rules {
   // Of [profile.access]. A profile of version 2 takes only requests that name it.
   virtual bool is_version_2() const { return false; }
   virtual bool is_foreign() const { return false; }
-  // If a request names no profile and several could take its requester, those are preferred that are
-  // meant for its statement. This must not depend on evidence, so that all nodes choose alike.
+  // If a request names no profile and several could take its requester, those are preferred that
+  // are meant for its statement. This must not depend on evidence, so that all nodes choose alike.
   virtual bool is_meant_for(const statement::Statement& /*statement*/) const { return true; }
   // Passes each of its templates to `check`.
   virtual Status check_templates(const TemplateCheck& /*check*/) const { return Done{}; }
@@ -113,8 +113,8 @@ struct Approvals {
 };
 Approvals check_approvals(const Case& context);
 
-// The section that a profile has for its kind of statement, such as [profile.ssh]. A kind with rules
-// of its own needs a row here, and a file that implements its Rules. Inside node/policy only.
+// The section that a profile has for its kind of statement, such as [profile.ssh]. A kind with
+// rules of its own needs a row here, and a file that implements its Rules. Inside node/policy only.
 
 using RulesPointer = std::shared_ptr<const Rules>;
 

@@ -234,8 +234,8 @@ struct Filled {
   bool has(std::string_view text) const { return std::ranges::find(texts, text) != texts.end(); }
 };
 
-// Whoever may choose his name at a provider must not get a wildcard by it, a host in somebody else's
-// domain, or somebody else's path. Returns the rule that the filled text breaks, or nothing.
+// Whoever may choose his name at a provider must not get a wildcard by it, a host in somebody
+// else's domain, or somebody else's path. Returns the rule that the filled text breaks, or nothing.
 std::string_view overreach(const X509Rules& rules, const std::string& key, const Template& rule,
                            const Identity& identity, std::string_view filled) {
   const std::string literal = rule.literal();

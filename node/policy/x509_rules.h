@@ -16,7 +16,8 @@ struct X509Rules final : Rules {
   std::vector<Template> email;
   std::vector<Template> uri;  // patterns
   std::vector<Template> upn;
-  // With neither of these two there is none, or a server alone has a name that it could have anyway.
+  // With neither of these two there is none, or a server alone has a name that it could have
+  // anyway.
   std::optional<Template> common_name;
   std::vector<std::string> common_names;  // patterns
   std::vector<Template> organizations;

@@ -17,8 +17,8 @@
 
 namespace quorate::prober {
 
-// One UDP exchange with a configured server. It costs far less than making a context of libunbound, and
-// is all that most queries need. Each has its own socket and random id, and nothing is kept.
+// One UDP exchange with a configured server. It costs far less than making a context of libunbound,
+// and is all that most queries need. Each has its own socket and random id, and nothing is kept.
 
 namespace {
 
@@ -111,8 +111,8 @@ Status make_context(const prober::Query& query, DnsContext& owned_context) {
   // Only a query on a thread of its own can be given up.
   QUORATE_CHECK(accepted(ub_ctx_async(context, 1), "a thread"));
   for (const auto& [option, value] : options) QUORATE_CHECK(set_dns_option(context, option, value));
-  // A new context gives a server 376 ms, and drops what comes later. That is right only where there is
-  // another to ask.
+  // A new context gives a server 376 ms, and drops what comes later. That is right only where there
+  // is another to ask.
   const bool has_spare =
       query.dns.resolvers.size() > 1 || std::ranges::any_of(query.dns.zones, [](const Zone& zone) {
         return zone.servers.size() > 1;
@@ -123,8 +123,8 @@ Status make_context(const prober::Query& query, DnsContext& owned_context) {
   return remove_built_in_zones(context, query.name);
 }
 
-// libunbound passes a resolver's referral on as an empty answer, which would read as "no CAA records".
-// A denial has a SOA or no NS records (RFC 2308, section 2.2).
+// libunbound passes a resolver's referral on as an empty answer, which would read as "no CAA
+// records". A denial has a SOA or no NS records (RFC 2308, section 2.2).
 bool is_referral(const ub_result& result) {
   if (result.rcode != no_error || result.havedata != 0) return false;
   ns_msg reply{};
@@ -163,7 +163,8 @@ void take_result(void* argument, int error, ub_result* raw_result) {
 }
 
 constexpr std::uint16_t recursion_desired = 0x0100;
-// As long as libunbound waits for a server that it does not know. A slower one is then asked by libunbound.
+// As long as libunbound waits for a server that it does not know. A slower one is then asked by
+// libunbound.
 constexpr std::uint32_t reply_timeout_ms = 376;
 
 // Without EDNS, so that no answer comes in fragments.
@@ -201,8 +202,8 @@ std::optional<prober::Answer> answer_in(ns_msg& reply, const prober::Query& quer
   return answer_of_records(query.type, records);
 }
 
-// The records, or that there are none. Everything else is left to libunbound, by giving no answer: DNSSEC,
-// aliases, delegations, truncation, errors, silence, and a packet that does not parse.
+// The records, or that there are none. Everything else is left to libunbound, by giving no answer:
+// DNSSEC, aliases, delegations, truncation, errors, silence, and a packet that does not parse.
 std::optional<prober::Answer> query_plainly(const prober::Query& query, const Deadline& deadline) {
   const Zone* zone = nullptr;
   for (const Zone& candidate : query.dns.zones) {
@@ -216,8 +217,8 @@ std::optional<prober::Answer> query_plainly(const prober::Query& query, const De
   const auto& server = servers[randombytes_uniform(static_cast<std::uint32_t>(servers.size()))];
   const auto id = static_cast<std::uint16_t>(randombytes_random());
   const Bytes packet = packet_of(query, id, zone != nullptr ? 0 : recursion_desired);
-  // The kernel draws the port, and lets only the server's packets in. Only the first is read, so a forger
-  // has one guess at the id.
+  // The kernel draws the port, and lets only the server's packets in. Only the first is read, so a
+  // forger has one guess at the id.
   const OpenFile socket(::socket(server.address.size() == 16 ? AF_INET6 : AF_INET,
                                  SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (socket.number() < 0 || !connect_in_time(socket.number(), server, deadline) ||

@@ -35,16 +35,16 @@ class Deadline {
   std::chrono::steady_clock::time_point end_;
 };
 
-// The socket that systemd handed over (sd_listen_fds(3)). `configuration` if there is none, or it is no
-// listening Unix socket: whoever can connect can make the prober connect anywhere.
+// The socket that systemd handed over (sd_listen_fds(3)). `configuration` if there is none, or it
+// is no listening Unix socket: whoever can connect can make the prober connect anywhere.
 Result<OpenFile> inherited_socket();
 
 // The socket does not block, and is of the address's family.
 [[nodiscard]] bool connect_in_time(int socket, const prober::Endpoint& to,
                                    const Deadline& deadline);
 
-// By query_plainly(), or else with a new context of libunbound, so without a cache. It never asks the
-// system's resolvers or the root servers.
+// By query_plainly(), or else with a new context of libunbound, so without a cache. It never asks
+// the system's resolvers or the root servers.
 Result<prober::Answer> perform(const prober::Query& query, const Deadline& deadline);
 // Without a proxy, and without looking any name up.
 Result<prober::Answer> perform(const Get& get, const Deadline& deadline);

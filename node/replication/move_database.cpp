@@ -47,8 +47,8 @@ using store::Column;
 using store::Store;
 using store::Table;
 
-// The server hears nothing while the file is migrated or the archive is read. A process that is killed
-// gives the lock back at once all the same.
+// The server hears nothing while the file is migrated or the archive is read. A process that is
+// killed gives the lock back at once all the same.
 constexpr sql::Server::Timeouts timeouts_of_move{.wait_ms = 10'000, .idle_ms = 6 * 3'600'000ULL};
 
 constexpr const char* use_empty_database =
@@ -227,7 +227,8 @@ Result<bool> has_page(Database& copy, const Table& table, const CopiedRow* after
   return !has_more;
 }
 
-// Value by value. Fails with `io`, naming the table, where a row differs, is missing or is too many.
+// Value by value. Fails with `io`, naming the table, where a row differs, is missing or is too
+// many.
 Status compare_tables(Database& file, Database& copy, const RowProgress& progress) {
   CopiedRow last;  // of the table's page before; empty at its first
   return for_each_page(file, progress, [&](const Table& table, const Page& page) -> Status {
@@ -294,8 +295,8 @@ class Mover {
     return fail(Code::configuration, "there is no " + plan_.file.string() + " to move");
   }
 
-  // A proof file is made only after node.db was barred. A move to an empty database must not be a way
-  // to run a file from before that.
+  // A proof file is made only after node.db was barred. A move to an empty database must not be a
+  // way to run a file from before that.
   Status check_is_no_backup() const {
     const std::optional<std::string> proof = proof_file_in(files_, plan_.first.folder);
     if (!proof) return Done{};
@@ -390,8 +391,8 @@ class Mover {
     return open_ledger();
   }
 
-  // A dump or a standby may have the copy's id, and only a part of its rows. Once the file is empty the
-  // node may have signed, and no database that is still to be enabled compares equal.
+  // A dump or a standby may have the copy's id, and only a part of its rows. Once the file is empty
+  // the node may have signed, and no database that is still to be enabled compares equal.
   Status compare_with_barred() {
     QUORATE_TRY(const auto file, sql::Sqlite::open(plan_.file, files_));
     QUORATE_TRY(const std::set<std::string> existing, store::tables_in(*file));

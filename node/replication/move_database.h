@@ -1,5 +1,6 @@
-// Moves a stopped node from node.db to a database server. An old copy of a node must never run, since
-// it has forgotten what was signed. So the steps have this order, all under the server's lock:
+// Moves a stopped node from node.db to a database server. An old copy of a node must never run,
+// since it has forgotten what was signed. So the steps have this order, all under the server's
+// lock:
 //
 //   1. copy all tables into the database, which no replica serves from yet
 //   2. compare them, and verify the whole ledger there
@@ -51,9 +52,9 @@ struct Moved {
 };
 
 // `database` has a server(). Each error ends by saying where the node stands.
-//   configuration      as Server::connect(); there is no file, or it is from before a move; the database
-//                      holds something else than an unfinished copy of this file; the file was barred
-//                      for another database
+//   configuration      as Server::connect(); there is no file, or it is from before a move; the
+//                      database holds something else than an unfinished copy of this file; the file
+//                      was barred for another database
 //   ledger_rewritten   the ledger does not verify
 //   busy               another process keeps the server's lock
 //   io                 the disk or the server; the node runs

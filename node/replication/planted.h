@@ -8,8 +8,8 @@
 #if QUORATE_PLANT
 namespace quorate::replication {
 
-// hello_outside_turn: the others shall not wait for the token, so a step of a ceremony has the lock only
-// while it writes.
+// hello_outside_turn: the others shall not wait for the token, so a step of a ceremony has the lock
+// only while it writes.
 struct Replica::LockedTransactions::Planted {
   static void give_lock_back(LockedTransactions& turns, Length length) {
     if (length != Length::ceremony || turns.phase_ != Phase::serving) return;

@@ -39,8 +39,8 @@ constexpr std::string_view proof_prefix = "replica-";
 constexpr std::string_view proof_suffix = ".proof";
 constexpr std::string_view slot_magic = "quorate-proof\n";
 constexpr std::uint8_t slot_version = 1;
-// Twice as many as may be active, since those that were struck off stay until this replica next serves.
-// With the longest names they fill two thirds of a slot.
+// Twice as many as may be active, since those that were struck off stay until this replica next
+// serves. With the longest names they fill two thirds of a slot.
 constexpr std::size_t max_others = 2 * wire::max_replicas;
 
 struct Slot {

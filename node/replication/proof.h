@@ -34,19 +34,20 @@ struct Proof {
   friend bool operator==(const Proof&, const Proof&) = default;
 };
 
-// What the database lacks of it, in words; empty: nothing. The ledger has been read again, and `newest`
-// is the database's. Fails with `io`, and with `ledger_rewritten`.
+// What the database lacks of it, in words; empty: nothing. The ledger has been read again, and
+// `newest` is the database's. Fails with `io`, and with `ledger_rewritten`.
 Result<std::string> missing_of(const Proof& proof, sql::Database& database, ledger::Ledger& ledger,
                                const Change& newest);
 
 // A replica's Proof on its own disk.
 //
-// The file has two slots, each with a checksum. A save writes one slot and syncs, so a power cut leaves
-// the other whole. It then copies that slot over the other without a sync, so that damage to one slot
-// of a file at rest does not bring an older proof back. The next save begins with the copy.
+// The file has two slots, each with a checksum. A save writes one slot and syncs, so a power cut
+// leaves the other whole. It then copies that slot over the other without a sync, so that damage to
+// one slot of a file at rest does not bring an older proof back. The next save begins with the
+// copy.
 //
-// After a failed sync nobody knows what the file holds, and a new process does not know which slot is
-// durable. In both cases the next save writes a new file, and renames it.
+// After a failed sync nobody knows what the file holds, and a new process does not know which slot
+// is durable. In both cases the next save writes a new file, and renames it.
 //
 // Of the slots with a good checksum, that with the higher sequence number counts. Integers are
 // big-endian, and a name has one byte of length in front. A slot has these bytes:
@@ -73,16 +74,17 @@ Result<std::string> missing_of(const Proof& proof, sql::Database& database, ledg
 
 // Where this replica keeps its proof.
 std::filesystem::path proof_file_of(const Own& own);
-// The name of a proof file in this folder, of whichever replica. Only a node that has moved to PostgreSQL has one.
+// The name of a proof file in this folder, of whichever replica. Only a node that has moved to
+// PostgreSQL has one.
 std::optional<std::string> proof_file_in(sql::Files& files, const std::filesystem::path& folder);
 
 class ProofFile {
  public:
   static constexpr std::size_t slot_bytes = 16384;
 
-  // Where there is no file it makes one, with a new id. Fails with `io`, and with `configuration` for
-  // what no second try mends: a bad name, or a file that is damaged, of a later release, or of another
-  // node or replica. `files` outlives it.
+  // Where there is no file it makes one, with a new id. Fails with `io`, and with `configuration`
+  // for what no second try mends: a bad name, or a file that is damaged, of a later release, or of
+  // another node or replica. `files` outlives it.
   static Result<ProofFile> open(sql::Files& files, const Own& own, const std::string& origin,
                                 Entropy& entropy);
   // Writes nothing. None: there is no file. Fails as open() does for a file.
@@ -92,8 +94,8 @@ class ProofFile {
   const std::filesystem::path& path() const { return path_; }
   // As it was last saved.
   const Proof& proof() const { return proof_; }
-  // Durable when this succeeds. Where it fails, with `io`, the disk has this proof or the one before.
-  // It costs nothing to save the same again.
+  // Durable when this succeeds. Where it fails, with `io`, the disk has this proof or the one
+  // before. It costs nothing to save the same again.
   Status save(const Proof& proof);
 
  private:

@@ -46,10 +46,11 @@ std::vector<wire::ReplicaHealth> Replica::all() const { return transactions_->al
 
 namespace {
 
-// No replica keeps these in memory beyond what Stale::ledger covers. What matters in them is written
-// together with a record or a change, so the proof of that vouches for them. The exception is a nonce
-// that a repeated request spends: no proof notices the loss of that commit. The nonce's secret was only
-// in one replica's memory and is gone, unless that memory is resumed from a snapshot, too.
+// No replica keeps these in memory beyond what Stale::ledger covers. What matters in them is
+// written together with a record or a change, so the proof of that vouches for them. The exception
+// is a nonce that a repeated request spends: no proof notices the loss of that commit. The nonce's
+// secret was only in one replica's memory and is gone, unless that memory is resumed from a
+// snapshot, too.
 constexpr std::string_view routine_tables[] = {
     // The ledger and its archive.
     "leaf", "subtree", "checkpoint", "segment",

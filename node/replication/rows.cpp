@@ -39,8 +39,8 @@ constexpr const char* postgres_tables[] = {
 
 // A replica, and as many others as its proof file has room for.
 constexpr std::size_t max_row_count = 2 * wire::max_replicas + 1;
-// A server sends all rows at once, so the query bounds them. It asks for one row more than may be there,
-// and for one byte more of each id, hash and list of ids, so that too much is noticed.
+// A server sends all rows at once, so the query bounds them. It asks for one row more than may be
+// there, and for one byte more of each id, hash and list of ids, so that too much is noticed.
 static_assert(max_row_count == 129 && Row::max_text_length == 300);
 constexpr const char* query_of_view =
     "SELECT substr(h.origin, 1, 300), substr(h.copy_id, 1, 17), h.enabled, h.turn,"

@@ -1,7 +1,7 @@
 // The tables `head`, `replica` and `change`. Integers are `bigint`, and all else is `bytea`.
 //
-// Everything fails with `io`, also where a row is not as a replica would have written it. What writes
-// does so within a transaction of the caller's.
+// Everything fails with `io`, also where a row is not as a replica would have written it. What
+// writes does so within a transaction of the caller's.
 //
 // Only replicas and the commands of `quorate-node` write them, under the lock. `head` has one row,
 // whose `copy_id` and `enabled` say which move has filled the database, and whether it is finished.
@@ -104,8 +104,8 @@ Status put_row(sql::Database& database, const Row& row);
 Status put_struck_off(sql::Database& database, const Id& replica);
 Status add_change(sql::Database& database, const Change& change, Topics topics);
 
-// Which replicas may serve, and why the others may not: from the rows alone, so that every replica and
-// every command comes to the same answer.
+// Which replicas may serve, and why the others may not: from the rows alone, so that every replica
+// and every command comes to the same answer.
 
 struct Refusal {
   std::string_view fault;  // health.h

@@ -11,8 +11,8 @@
 namespace quorate::replication {
 namespace {
 
-// Reading everything again verifies all revocation lists. If that outlasted the usual time, the turn
-// would fail and leave everything stale, for ever.
+// Reading everything again verifies all revocation lists. If that outlasted the usual time, the
+// turn would fail and leave everything stale, for ever.
 sql::Server::Timeouts timeouts_for(Length length, const Stale& stale) {
   const bool is_all_stale =
       stale.ledger && stale.roots && stale.trust && stale.inbox && stale.cards;
@@ -123,7 +123,8 @@ Result<Replica::LockedTransaction> Replica::LockedTransactions::admit() {
   }
   QUORATE_CHECK(find_stale());
   phase_ = Phase::serving;
-  // The caller may destroy keys on what it reads next, and can't take that back if its commit fails.
+  // The caller may destroy keys on what it reads next, and can't take that back if its commit
+  // fails.
   if (due.any() || must_confirm_ || view_.change != next.change) QUORATE_CHECK(commit_own(due));
   must_confirm_ = false;
   return grant_transaction();
@@ -149,8 +150,8 @@ void Replica::LockedTransactions::watch_settings_in_force() {
 
 bool Replica::LockedTransactions::may_set_settings() const {
   if (has_seen_settings_in_force_) return false;
-  // What has kept this replica from the lock may have silenced the others, too. Whoever is let in first
-  // afterwards must not take the node over with the wrong policy.
+  // What has kept this replica from the lock may have silenced the others, too. Whoever is let in
+  // first afterwards must not take the node over with the wrong policy.
   const bool can_tell_silence = is_long_ago(let_in_ms_, locked_.time_ms);
   return std::ranges::none_of(view_.rows, [&](const Row& row) {
     if (row.id == file_.proof().id || row.last_seen_ms == 0) return false;
@@ -225,7 +226,8 @@ std::vector<wire::HealthFault> Replica::LockedTransactions::faults() const {
 }
 
 std::vector<wire::ReplicaHealth> Replica::LockedTransactions::all() const {
-  // While the server is away the view grows old, and the others must not be shown as serving for ever.
+  // While the server is away the view grows old, and the others must not be shown as serving for
+  // ever.
   const std::uint64_t server_ms =
       locked_.time_ms + (clock_ms_ - std::min(clock_ms_, clock_at_lock_ms_));
   std::vector<wire::ReplicaHealth> known =
@@ -247,8 +249,8 @@ State Replica::LockedTransactions::own_state() const {
   return refusal_ && (state == State::serving || state == State::silent) ? State::waiting : state;
 }
 
-// Rules 1 and 2, at the beginning of a turn. Nothing here writes: it changes the view and the next proof,
-// and says what is due.
+// Rules 1 and 2, at the beginning of a turn. Nothing here writes: it changes the view and the next
+// proof, and says what is due.
 
 Replica::LockedTransactions::Position Replica::LockedTransactions::position() const {
   return {locked_.connection, locked_.run, view_.head.round, view_.head.turn};
@@ -362,8 +364,8 @@ Status Replica::LockedTransactions::note_others(Proof& next, Due& due) {
   return Done{};
 }
 
-// Rounds are ordered like ballots. A replica that has proved in one never serves in a lower one, and
-// a round needs the proofs of all: so of two copies of the database at most one is served from.
+// Rounds are ordered like ballots. A replica that has proved in one never serves in a lower one,
+// and a round needs the proofs of all: so of two copies of the database at most one is served from.
 void Replica::LockedTransactions::settle_round(Proof& next, Due& due) {
   Head& head = view_.head;
   const bool is_new_run = head.round.number == 0 || head.run != locked_.run;
@@ -509,13 +511,14 @@ Status Replica::LockedTransactions::after_commit() {
   is_row_unwritten_ = false;
   if (pending_.change) view_.change = *pending_.change;
   if (pending_.settings) view_.head.settings = view_.find(next.id)->settings = *pending_.settings;
-  // A replica that refuses shows nothing. If it noted the ledger of a wrong database, it would later
-  // refuse the right one.
+  // A replica that refuses shows nothing. If it noted the ledger of a wrong database, it would
+  // later refuse the right one.
   if (phase_ != Phase::serving) return Done{};
 
   next.tree = pending_.tree;
   next.change = view_.change;
-  // Only now are those forgotten that were struck off: what the database has of them is in the file.
+  // Only now are those forgotten that were struck off: what the database has of them is in the
+  // file.
   std::erase_if(next.others, [&](const auto& other) { return view_.find(other.first) == nullptr; });
   if (const Status saved = save(next); !saved) return fail(Code::io, saved.error().message);
   has_committed_ = true;

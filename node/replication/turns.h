@@ -79,8 +79,8 @@ class Replica::LockedTransactions final : private sql::CommitWatch {
   bool is_keeper() const;
   State own_state() const;
   void leave();
-  // Both make it the reason why this replica refuses. After the second, nothing in memory is trusted,
-  // and no transaction of this turn begins.
+  // Both make it the reason why this replica refuses. After the second, nothing in memory is
+  // trusted, and no transaction of this turn begins.
   Unexpected<Error> refuse(Refusal refusal);
   Unexpected<Error> fail_transaction(Refusal refusal);
   static Refusal unavailable(const Error& cause);

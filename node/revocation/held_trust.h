@@ -156,8 +156,8 @@ class TrustStore {
   Result<bool> is_revoked(RevocationType type, std::string_view value);
   // The people and keys on the lists that bind, each with the end of its entry.
   Result<std::map<std::string, std::uint64_t>> revoked_names();
-  // A hash over all lists that is_revoked() trusts: while it stays the same, nothing more is revoked.
-  // Zeros where it trusts none.
+  // A hash over all lists that is_revoked() trusts: while it stays the same, nothing more is
+  // revoked. Zeros where it trusts none.
   Result<statement::Hash> trusted();
 
   // `revoked`, naming it, for what the statement itself holds: its request id, the subject key and
@@ -187,16 +187,16 @@ class TrustStore {
   // signed is statement::krl_to_be_signed() of it. Fails as may_sign() does.
   Result<Bytes> krl(const Statement& statement);
 
-  // Kinds 9 and 22. Fails with `field_not_allowed` unless the statement names the one newest list of
-  // its root, which is not overdue and has every certificate of the statement's root that stands on
-  // any held list; and with `batch_missing`.
+  // Kinds 9 and 22. Fails with `field_not_allowed` unless the statement names the one newest list
+  // of its root, which is not overdue and has every certificate of the statement's root that stands
+  // on any held list; and with `batch_missing`.
   Result<Bytes> crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer);
 
   // Whether building a CRL or KRL of some held list takes more than a millisecond or two.
   bool has_long_list();
-  // Builds ahead what krl() or crl_to_be_signed() would, which still judge all else. None where it is
-  // built, or the statement names no held list. Each is kept until the lists change, so whoever asks
-  // for it, it is built once.
+  // Builds ahead what krl() or crl_to_be_signed() would, which still judge all else. None where it
+  // is built, or the statement names no held list. Each is kept until the lists change, so whoever
+  // asks for it, it is built once.
   std::optional<containers::BackgroundJob> job_for_krl(const Statement& statement);
   std::optional<containers::BackgroundJob> job_for_crl(const Statement& statement,
                                                        const x509::Issuer& issuer);
@@ -208,11 +208,12 @@ class TrustStore {
   // --- what others bring
 
   // A list of a trusted root, or a batch; the next bundle of the chain that the node holds, or a
-  // first one: signed by a `bundle` root that this node is a member of, or the one that the operator
-  // trusts by its hash. Fails with
+  // first one: signed by a `bundle` root that this node is a member of, or the one that the
+  // operator trusts by its hash. Fails with
   //   unknown_kind          of another type
   //   malformed, too_large  no list, no bundle, too many signatures
-  //   unknown_root          no root is trusted here that could have signed it, or its root is forgotten
+  //   unknown_root          no root is trusted here that could have signed it, or its root is
+  //                         forgotten
   //   signature_invalid     not signed by such a root, or not as the update rules demand
   //   field_not_allowed     another list's name, a gap in the chain, a chain that was split
   //   list_full             too many lists side by side, or one that free_list() has ended
@@ -225,8 +226,10 @@ class TrustStore {
 
   // --- what others may have of it
 
-  // `type` as of an envelope. `root`: a list's root id, a batch's hash, empty for bundles. `number`:
-  // 0 is the newest; else a bundle's version, and for lists 1: the older ones with an entry in force.
+  // `type` as of an envelope. `root`: a list's root id, a batch's hash, empty for bundles.
+  // `number`:
+  // 0 is the newest; else a bundle's version, and for lists 1: the older ones with an entry in
+  // force.
   struct Wanted {
     std::string type;
     Bytes root;
@@ -258,8 +261,8 @@ class TrustStore {
   Status trust_list_root(const ssh::PublicKey& list_root);
   // Drops the root's lists, and takes none of it ever again. False: it was not trusted.
   Result<bool> forget_lists(const RootId& root_id);
-  // Drops all of this root's lists but one newest, and takes no other up to that number again. Where
-  // none is held, it drops the list's name. Says how many things it dropped.
+  // Drops all of this root's lists but one newest, and takes no other up to that number again.
+  // Where none is held, it drops the list's name. Says how many things it dropped.
   Result<std::uint64_t> free_list(const RootId& root_id);
 
  private:

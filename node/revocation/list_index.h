@@ -14,7 +14,8 @@
 
 namespace quorate::revocation {
 
-// Of the older lists whose lost entries have all ended. They come back if that was by a wrong clock.
+// Of the older lists whose lost entries have all ended. They come back if that was by a wrong
+// clock.
 inline constexpr std::size_t ended_lists_retained = 64;
 
 struct IndexedList {

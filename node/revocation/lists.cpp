@@ -111,7 +111,8 @@ Status check_nothing_is_lost(const Entries& stored, const Entries& proposed, std
                     ", and can't become earlier");
 }
 
-// The bytes of the payload count here, so the name of a batch is an entry and its certificates are none.
+// The bytes of the payload count here, so the name of a batch is an entry and its certificates are
+// none.
 Status check_capacity(const RootLists& own, const RevocationContents& proposed, std::size_t bytes,
                       const statement::Limits& limits) {
   std::set<std::pair<RevocationType, std::string_view>> stored;

@@ -29,7 +29,8 @@ namespace quorate::server {
 //   prober->send(ticket, prober::encode(probe), wait);
 //   prober->drop(ticket);
 //
-// All calls may come from any thread, and none of them waits. Destroy it after io.run() has returned.
+// All calls may come from any thread, and none of them waits. Destroy it after io.run() has
+// returned.
 
 class Prober {
  public:
@@ -77,14 +78,15 @@ class AcmeDriver {
   AcmeDriver(boost::asio::io_context& io, Recorder& recorder, StatusPage& page)
       : io_(io), recorder_(recorder), page_(page), timer_(io) {}
 
-  // Before anybody can ask. From then on it checks the prober every second, for as long as `io` runs.
+  // Before anybody can ask. From then on it checks the prober every second, for as long as `io`
+  // runs.
   Status start(const config::NodeConfig& config, Core& core, server::Worker& worker);
 
   // From the worker's Handle. True if `call`, which is `raw` decoded, is a stamp or a validation:
   // then its reply has been taken from the worker.
   bool takes(const server::Worker::IncomingCall& raw, const Call& call, std::size_t index);
-  // Before the first of a batch. On a replica each is a turn: where one has waited for the database in
-  // vain, the rest of its batch get the same refusal at once.
+  // Before the first of a batch. On a replica each is a turn: where one has waited for the database
+  // in vain, the rest of its batch get the same refusal at once.
   void begin_batch() { stalled_.reset(); }
 
  private:

@@ -38,8 +38,8 @@ Result<std::unique_ptr<store::Store>> open_unless_running(const fs::path& file) 
                                        "stop the node, or wait until that command has ended");
 }
 
-// Only a move that has barred node.db leaves a proof file. So a node.db that opens beside one is from a
-// backup, and would sign other records under numbers that the replicas have used.
+// Only a move that has barred node.db leaves a proof file. So a node.db that opens beside one is
+// from a backup, and would sign other records under numbers that the replicas have used.
 Result<std::unique_ptr<store::Store>> open_node_db(const fs::path& directory) {
   const fs::path file = directory / "node.db";
   if (!replication::proof_file_in(sql::real_files(), directory)) return open_unless_running(file);
@@ -52,7 +52,8 @@ Result<std::unique_ptr<store::Store>> open_node_db(const fs::path& directory) {
           "node.toml");
 }
 
-// The copy that node.db was moved to. None: the folder has no node.db, as a further replica's need not.
+// The copy that node.db was moved to. None: the folder has no node.db, as a further replica's need
+// not.
 Result<std::optional<Bytes>> copy_that_node_db_names(const fs::path& directory) {
   if (!has_node_db(directory)) return std::optional<Bytes>();
   const fs::path file = directory / "node.db";

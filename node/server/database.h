@@ -1,4 +1,5 @@
-// Where a node's data is: in node.db, or on the PostgreSQL server that `database` of node.toml names.
+// Where a node's data is: in node.db, or on the PostgreSQL server that `database` of node.toml
+// names.
 
 #pragma once
 
@@ -36,8 +37,8 @@ Result<std::string> replica_name_of_host(std::string_view host);
 // A running replica holds a write lock of fcntl() on this file of its folder, as a node on SQLite
 // does on node.db. So F_GETLK names its process.
 inline constexpr const char* replica_lock_file = "replica.lock";
-// Takes that lock, until this process closes any descriptor of the file. Fails with `io`, also where
-// another process has it.
+// Takes that lock, until this process closes any descriptor of the file. Fails with `io`, also
+// where another process has it.
 Result<OpenFile> lock_replica_folder(const std::filesystem::path& directory);
 
 }  // namespace quorate::node

@@ -38,8 +38,8 @@ Status complete_validation(config::NodeConfig& config, const std::filesystem::pa
 
 // What `init` remembers of a token, under this name in the store: custody::pkcs11::Sealing.
 inline constexpr std::string_view token_fact = "token";
-// There, whatever it says, where `init` left out what the PIN's text has around it (PinText::plain).
-// Nodes made before have tokens that know the PIN as written.
+// There, whatever it says, where `init` left out what the PIN's text has around it
+// (PinText::plain). Nodes made before have tokens that know the PIN as written.
 inline constexpr std::string_view plain_pin_fact = "plain-pin";
 
 // Opens what the configuration names. `configuration`: will never work like this; any other code: a
@@ -63,8 +63,8 @@ struct Keys {
 // Opens them again. Fails with the token's state where it is away, blob_damaged where they are.
 Result<Keys> open_keys(custody::Custody& custody, store::Store& store);
 
-// For commands: the store of a node that does not run. Makes none. On PostgreSQL it is open_store(), and
-// replicas may be running: whoever writes takes the server's lock.
+// For commands: the store of a node that does not run. Makes none. On PostgreSQL it is
+// open_store(), and replicas may be running: whoever writes takes the server's lock.
 Result<std::unique_ptr<store::Store>> store_of_stopped(const std::filesystem::path& directory);
 
 // One of them as it lies in the store: to open it takes one use of what holds the keys.

@@ -1,5 +1,5 @@
-// Keeps what a running node says of its health up to date while nobody signs, and logs what changes.
-// Outlives the worker, on whose thread it works.
+// Keeps what a running node says of its health up to date while nobody signs, and logs what
+// changes. Outlives the worker, on whose thread it works.
 
 #pragma once
 
@@ -26,7 +26,8 @@ class HealthWatch {
       : io_(io), notifier_(notifier), timer_(io) {}
 
   // Looks now, and then every second for as long as `io` runs. From any thread. For a replica each
-  // look is a turn, by which the others know that it lives. `afterwards` is told whether the core serves.
+  // look is a turn, by which the others know that it lives. `afterwards` is told whether the core
+  // serves.
   using AfterCallback = std::function<void(bool serves)>;
   void keep_looking(server::Worker& worker, Core& core, sql::Database& database,
                     const AfterCallback& afterwards);
@@ -34,8 +35,8 @@ class HealthWatch {
   // As of the last look. From any thread.
   const Readiness& readiness() const { return readiness_; }
 
-  // Before the core handles these: a `describe` brings its client's time, and is to be answered with
-  // the disk as it is now.
+  // Before the core handles these: a `describe` brings its client's time, and is to be answered
+  // with the disk as it is now.
   void before(std::span<const server::Worker::IncomingCall> calls, sql::Database& database,
               const Now& now);
 
@@ -69,9 +70,9 @@ namespace quorate::server {
 //   FallbackService stand_in(io, worker, look);
 //   server = Server::open(…, stand_in);
 //
-// Every ask goes on to the service behind. Where a `describe` has no answer after half a second, and
-// the keys are not well, it is answered here: with what the node said of itself last, the state of
-// its keys as it is now, and neither checkpoint nor time, since both have moved on. Guests are
+// Every ask goes on to the service behind. Where a `describe` has no answer after half a second,
+// and the keys are not well, it is answered here: with what the node said of itself last, the state
+// of its keys as it is now, and neither checkpoint nor time, since both have moved on. Guests are
 // told less than clients, so they wait for the core.
 
 class FallbackService final : public Service {

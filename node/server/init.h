@@ -39,18 +39,18 @@ struct Initialized {
   std::string card;         // the text of DIR/card; empty where `address` is
 };
 
-// What init() would write beside custody and keys. Touches nothing, and fails where init() would for
-// a name, an address or a card.
+// What init() would write beside custody and keys. Touches nothing, and fails where init() would
+// for a name, an address or a card.
 Result<setup::FirstFiles> preview(InitOptions options);
 
 // Leaves nothing behind when it fails, neither in the directory nor in the token.
 Result<Initialized> init(const InitOptions& options);
 
-// Where a new node listens, and where its clients reach it: what its operator typed, in the one form
-// that node.toml and every roster.toml take.
+// Where a new node listens, and where its clients reach it: what its operator typed, in the one
+// form that node.toml and every roster.toml take.
 
-// Fails with `configuration` and the option's name. Afterwards `address` is empty only where the node
-// listens on every address of its machine and nobody said how that is called.
+// Fails with `configuration` and the option's name. Afterwards `address` is empty only where the
+// node listens on every address of its machine and nobody said how that is called.
 Status settle_addresses(InitOptions& options);
 
 // Fail in the same way. Nobody can be reached at 0.0.0.0 or ::.

@@ -70,7 +70,8 @@ class ClientClocks {
   // Only the clients of node.toml get this far, so they are few.
   void hear(const ed25519::Point& client, std::uint64_t time_s, const Now& now);
 
-  // Where more than half of the clients that were heard lately are ahead of this node, or behind it.
+  // Where more than half of the clients that were heard lately are ahead of this node, or behind
+  // it.
   std::optional<wire::HealthFault> fault(const Now& now) const;
 
  private:

@@ -27,8 +27,8 @@ namespace quorate::server {
 // What the operator's program is told: docs/reference/files.md.
 //
 // Requesters choose some of these texts. So each is cut at `max_text_length` bytes, and control
-// characters, invisible ones and bytes that are not UTF-8 are written as \x1b. What is left may still
-// be markup to a chat or syntax to a shell: the program must treat it as data.
+// characters, invisible ones and bytes that are not UTF-8 are written as \x1b. What is left may
+// still be markup to a chat or syntax to a shell: the program must treat it as data.
 
 inline constexpr std::size_t max_text_length = 512;
 inline constexpr std::size_t max_approvers = 32;  // that are named
@@ -55,8 +55,8 @@ std::string json_of(const Notification& event);
 // The same facts as `QUORATE_WHAT=...`.
 std::vector<std::string> variables_of(const Notification& event);
 
-// Runs one program of the operator's and waits for it. No shell reads its arguments. It has a session
-// of its own, the usual signals, and nothing of the node's environment or descriptors.
+// Runs one program of the operator's and waits for it. No shell reads its arguments. It has a
+// session of its own, the usual signals, and nothing of the node's environment or descriptors.
 
 struct NotifyProgram {
   std::vector<std::string> words;  // a first word without a slash is looked for in the node's PATH

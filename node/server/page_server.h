@@ -24,11 +24,12 @@
 
 namespace quorate::node {
 
-// `GET /ready` beside the status page, for load balancers: 200 where this process would sign now, and
-// otherwise 503 with one word that says why not. It never waits for the core, so a balancer that asks
-// often takes no time from clients, and hears of a core that hangs.
+// `GET /ready` beside the status page, for load balancers: 200 where this process would sign now,
+// and otherwise 503 with one word that says why not. It never waits for the core, so a balancer
+// that asks often takes no time from clients, and hears of a core that hangs.
 //
-// `GET /live` is always 200, since a restart cures none of the reasons for which a node is not ready.
+// `GET /live` is always 200, since a restart cures none of the reasons for which a node is not
+// ready.
 
 // What the core said of its health last. From any thread.
 class Readiness {
@@ -78,8 +79,8 @@ class PageServer {
   PageServer(boost::asio::io_context& io, quorate::settings::Web settings);
 
   // For a node that serves.
-  // Tries at once, and then for as long as `io` runs and `startup_wait` allows. Calls `give_up` when
-  // that ends, when the port is taken, or when the address is not loopback and not `public`.
+  // Tries at once, and then for as long as `io` runs and `startup_wait` allows. Calls `give_up`
+  // when that ends, when the port is taken, or when the address is not loopback and not `public`.
   void open(io::Endpoint::PollOverview poll, ReadyRoute::ReadinessCheck obstacle,
             StartupWait startup_wait, GiveUp give_up);
 

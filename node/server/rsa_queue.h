@@ -1,6 +1,7 @@
-// Keeps RSA out of the way of everything else. A partial takes as long as a hundred of Ed25519's, so
-// it is computed on threads of low priority, and only so many asks for one are in the node at a time. The
-// rest is refused here with `busy`, before it costs the core a judgement or a place in its queue.
+// Keeps RSA out of the way of everything else. A partial takes as long as a hundred of Ed25519's,
+// so it is computed on threads of low priority, and only so many asks for one are in the node at a
+// time. The rest is refused here with `busy`, before it costs the core a judgement or a place in
+// its queue.
 //
 //   RsaQueue rsa(worker, {threads});
 //   server = Server::open(…, rsa);
@@ -43,10 +44,10 @@ class RsaQueue : public Service {
   // From one thread at a time. A node without an RSA root starts no thread for it.
   void post(std::function<void()> work);
 
-  // The same for the arithmetic of a ceremony, or a long CRL: in the order of the calls, on one thread
-  // of usual priority, so that a flood of partials holds up no refresh and no revocation.
-  // Afterwards the ask goes to `behind` anew. Where too many wait it gets `busy` at once, and the work
-  // is done all the same: others may need it.
+  // The same for the arithmetic of a ceremony, or a long CRL: in the order of the calls, on one
+  // thread of usual priority, so that a flood of partials holds up no refresh and no revocation.
+  // Afterwards the ask goes to `behind` anew. Where too many wait it gets `busy` at once, and the
+  // work is done all the same: others may need it.
   void post_job(std::function<void()> work, const Caller& caller, wire::v1::Ask call, Reply reply);
 
   // Lets the work in hand end, and drops the rest.
@@ -71,8 +72,9 @@ class RsaQueue : public Service {
   std::optional<boost::asio::thread_pool> jobs_;
 };
 
-// Work that waits for a few threads, and is cheaper in company. A thread takes the oldest piece and others
-// that go with it, but leaves their share to threads that are idle. Nothing waits for company to come.
+// Work that waits for a few threads, and is cheaper in company. A thread takes the oldest piece and
+// others that go with it, but leaves their share to threads that are idle. Nothing waits for
+// company to come.
 //
 //   backlog.add(pieces);                    from any thread
 //   backlog.work_off(do_together);          on one of the threads, once for each piece added

@@ -82,7 +82,8 @@ Status RunningNode::run() {
   };
   if (!replica_) QUORATE_CHECK(open());  // which locks the folder, too
   const PidFile pid(directory / "pid");
-  // Tells commands that the files are yet to be read. If it can't be written, the next report says so.
+  // Tells commands that the files are yet to be read. If it can't be written, the next report says
+  // so.
   (void)setup::write_reload_report(directory, {setup::this_process(), 0, 0, first.digest});
   watch_signals();
   if (config_.web) page_server_.emplace(io_, *config_.web);
@@ -184,7 +185,8 @@ Result<bool> RunningNode::try_custody(Complaint& complaint) {
 // A connection that is lost stays lost until somebody connects again.
 bool RunningNode::has_lost_database() { return replica_ && !store_->fact(token_fact); }
 
-// Tries until `attempt` no longer fails with `passing`, the wait is over, or the node is told to stop.
+// Tries until `attempt` no longer fails with `passing`, the wait is over, or the node is told to
+// stop.
 Status RunningNode::wait_out(Code passing, const std::function<Status()>& attempt) {
   for (StartupWait startup_wait(options_.wait); !is_stopping_;) {
     Status done = attempt();

@@ -24,8 +24,9 @@ struct RecordingParams {
 struct RunOptions {
   std::filesystem::path directory;
   AcceptClock accept_clock = AcceptClock::no;
-  // For each of its address, its status page's address and its clock. Nothing: without an end. It has
-  // one unless asked, because a mistyped name looks like a late network, and scripts want to hear.
+  // For each of its address, its status page's address and its clock. Nothing: without an end. It
+  // has one unless asked, because a mistyped name looks like a late network, and scripts want to
+  // hear.
   std::optional<std::chrono::seconds> wait = std::chrono::minutes(5);
   std::optional<RecordingParams> record = {};
   // Only on a loopback address: for clients that are to meet bad days early.
@@ -37,8 +38,8 @@ struct RunOptions {
 };
 
 // Logs to standard error. While the database's server, the token, the address or the right time is
-// missing at the start it waits, and says so. Fails with `configuration` for what a person must mend,
-// `io`, `clock_behind`. Once it listens, nothing that happens to a database's server ends it.
+// missing at the start it waits, and says so. Fails with `configuration` for what a person must
+// mend, `io`, `clock_behind`. Once it listens, nothing that happens to a database's server ends it.
 Status run(const RunOptions& options);
 
 }  // namespace quorate::node

@@ -291,8 +291,9 @@ void RunningNode::show_waiting(Notify of_new) {
   notify_of_ceremonies(ids);
 }
 
-// A replica that refuses reads nothing beside its turns: its database is away, or not to be believed.
-// That also holds back what a node on SQLite does at its start, so that no word is spent on a refusal.
+// A replica that refuses reads nothing beside its turns: its database is away, or not to be
+// believed. That also holds back what a node on SQLite does at its start, so that no word is spent
+// on a refusal.
 void RunningNode::follow_database(bool serves) {
   admit_shared_clients();
   if (!replica_) return;
@@ -306,7 +307,8 @@ void RunningNode::follow_database(bool serves) {
   take_decisions();
 }
 
-// Before the responses leave, so that whoever hears of a change finds it in force at the sockets too.
+// Before the responses leave, so that whoever hears of a change finds it in force at the sockets
+// too.
 void RunningNode::admit_shared_clients() {
   if (std::exchange(admitted_revision_, core_->changes_revision()) == core_->changes_revision())
     return;
@@ -362,8 +364,9 @@ void RunningNode::notify_of_ceremonies(const std::vector<ceremony::Id>& ids) {
   }
 }
 
-// Each thread takes its step in turn, and each keeps the order, so reloads never overtake each other.
-// The log and the report come last: whoever reads either finds the change in force at the sockets too.
+// Each thread takes its step in turn, and each keeps the order, so reloads never overtake each
+// other. The log and the report come last: whoever reads either finds the change in force at the
+// sockets too.
 void RunningNode::reload() {
   const auto finish = [this](const Loaded& loaded) {
     publish(loaded);

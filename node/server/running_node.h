@@ -1,8 +1,8 @@
 // The process of a running node: what run() is made of.
 //
 // Four threads meet here. Sockets, timers and signals are on that of `io_`. The core, and whatever
-// touches it, is on the worker's. The node's files are read and written on that of `files_`, so that
-// a reload holds up no signature. The notifier runs the operator's program on its own.
+// touches it, is on the worker's. The node's files are read and written on that of `files_`, so
+// that a reload holds up no signature. The notifier runs the operator's program on its own.
 
 #pragma once
 

@@ -1,4 +1,5 @@
-// Nodes that misbehave on purpose: rude ones, and those with a planted bug. Nobody far away may depend on one.
+// Nodes that misbehave on purpose: rude ones, and those with a planted bug. Nobody far away may
+// depend on one.
 
 #pragma once
 
@@ -76,7 +77,8 @@ class RudeService : public Service {
 
 namespace quorate::node {
 
-// Before anything is read or written that a bug could spoil. `configuration` for such a node unless `host` is loopback.
+// Before anything is read or written that a bug could spoil. `configuration` for such a node unless
+// `host` is loopback.
 Status begin_test_modes(const RunOptions& options, const std::string& host);
 
 // Has `listening` go away and come back when `rude` says so.

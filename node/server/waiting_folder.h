@@ -1,5 +1,6 @@
 // DIR/waiting/: between a running node, which alone may judge a word, and `quorate-node accept`
-// at the same machine. Nothing rests on who may write there: a word is judged as one from a client is.
+// at the same machine. Nothing rests on who may write there: a word is judged as one from a client
+// is.
 //
 //   ID          what waits (proto/ceremony/waiting_file.h)                      by the node
 //   names       lines `node|root|claim KEY NAME`: its partners, its roots, and   by the node

@@ -13,7 +13,8 @@
 // `busy` and when to come again: an answer that comes after its client gave up is work for nothing.
 //
 // A batch has room for few costly asks: `histories`, and one search for a statement. A client whose
-// next ask is one too many is passed over, and is first in the next batch. The others fill this one.
+// next ask is one too many is passed over, and is first in the next batch. The others fill this
+// one.
 //
 // A parked ask waits for somebody else, so it takes no place in the queue: invented key ids in
 // tokens must not lock out those who need no provider. Parked asks have places of their own, and
@@ -135,7 +136,8 @@ class Worker : public Service {
 
 class BatchThreads {
  public:
-  // With the caller's. 0: one for each processor that this process may use but the sockets' one, and at most 8.
+  // With the caller's. 0: one for each processor that this process may use but the sockets' one,
+  // and at most 8.
   explicit BatchThreads(std::size_t threads);
 
   // Calls work(begin, end) for slices that make up [0, count), and returns when all have.

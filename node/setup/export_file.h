@@ -1,5 +1,5 @@
-// A node's people and policy in one file, for a new node or a backup: `quorate-node export` writes it,
-// and `init --adopt` reads it. It is TOML:
+// A node's people and policy in one file, for a new node or a backup: `quorate-node export` writes
+// it, and `init --adopt` reads it. It is TOML:
 //
 //   kind, version                        "quorate-node-export" and 1
 //   quorum, node                         where it says that it comes from
@@ -9,9 +9,9 @@
 //   [[pinned_keys]], [[certificates]]    `issuer` and `text` of each issuer's file
 //   [end]                                shows that the file was not cut short
 //
-// It holds no secret, and nothing that belongs to the one machine or its operator: no address, custody,
-// [web], [validation] or `on_waiting`, and nobody's role node-operator. It is not signed, and may come
-// from a hostile operator, so reading drops all of that again.
+// It holds no secret, and nothing that belongs to the one machine or its operator: no address,
+// custody, [web], [validation] or `on_waiting`, and nobody's role node-operator. It is not signed,
+// and may come from a hostile operator, so reading drops all of that again.
 
 #pragma once
 
@@ -43,8 +43,8 @@ struct Export {
   friend bool operator==(const Export&, const Export&) = default;
 };
 
-// `ca_files` has the text of each issuer's `ca_file`. Fails with `configuration` if a pinned key set
-// has a private key, and as certificates_in().
+// `ca_files` has the text of each issuer's `ca_file`. Fails with `configuration` if a pinned key
+// set has a private key, and as certificates_in().
 Result<Export> export_of(const setup::Folder& folder, const ByIssuer& ca_files);
 std::string format(const Export& exported);
 // Fails with `configuration`, also if what it holds would not load.

@@ -67,8 +67,8 @@ struct Draft {
   }
 };
 
-// The role holds for all of a person's keys. So it goes to somebody whom a card or an export brought
-// only if that person has the operator's key and no other.
+// The role holds for all of a person's keys. So it goes to somebody whom a card or an export
+// brought only if that person has the operator's key and no other.
 Status name_operator(Draft& draft, const std::string& name, const ssh::PublicKey& key) {
   const setup::Folder& now = draft.folder;
   const std::string holder =

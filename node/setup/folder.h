@@ -8,8 +8,8 @@
 //   QUORATE_CHECK(setup::write(directory, changes));
 //
 // Errors are `configuration` and name the file and line; where two files clash, they name both.
-// In the two folders, hidden files and what editors leave behind are passed over, and any other file
-// that does not end in .toml gives a warning. Nothing here prints or logs.
+// In the two folders, hidden files and what editors leave behind are passed over, and any other
+// file that does not end in .toml gives a warning. Nothing here prints or logs.
 
 #pragma once
 
@@ -35,8 +35,9 @@ inline constexpr std::size_t drop_ins_size_limit = std::size_t{64} * 1024 * 1024
 
 using Digest = ByteArray<32>;
 
-// Texts by their paths relative to the directory: "node.toml", "policy.toml", "policy.d/login.toml",
-// "people.d/bob.toml". The entry `people_folder`, with an empty text, says that people.d exists.
+// Texts by their paths relative to the directory: "node.toml", "policy.toml",
+// "policy.d/login.toml", "people.d/bob.toml". The entry `people_folder`, with an empty text, says
+// that people.d exists.
 using Texts = std::map<std::string, std::string>;
 inline constexpr const char* people_folder = "people.d/";
 
@@ -67,8 +68,9 @@ Result<node::PolicyFiles> load_policy(const std::filesystem::path& directory);
 // The files without judging them, for a recording of a load that failed.
 Result<Texts> read_texts(const std::filesystem::path& directory);
 
-// As load_folder(), of texts from elsewhere, such as a recording or an export. It reads no file: the pinned
-// key sets are given by the issuers' names, and messages call the files by their relative paths.
+// As load_folder(), of texts from elsewhere, such as a recording or an export. It reads no file:
+// the pinned key sets are given by the issuers' names, and messages call the files by their
+// relative paths.
 Result<Folder> parse_folder(Texts texts,
                             const std::map<std::string, std::string>& pinned_keys = {});
 // The same for the policy alone: `texts` needs no node.toml.
@@ -76,14 +78,15 @@ Result<node::PolicyFiles> parse_policy(const Texts& texts,
                                        const std::map<std::string, std::string>& pinned_keys = {});
 
 // Writes each file under a hidden name and renames it, so that a reader sees the old text or the
-// new. Makes people.d and policy.d if they are needed. A replaced file keeps its mode; a new one has
+// new. Makes people.d and policy.d if they are needed. A replaced file keeps its mode; a new one
+// has
 // 0644. Durable when it returns. Fails with `io`, also for a path that leaves the directory.
 Status write(const std::filesystem::path& directory, const Changes& changes);
 
 // DIR/reload.json, in which the running node says what its last start or reload did.
 //
-// The node writes it after each. A command that changed files reads it, sends SIGHUP to `process` if
-// that is_running(), and reads it again until `count` has grown. The change is in force once
+// The node writes it after each. A command that changed files reads it, sends SIGHUP to `process`
+// if that is_running(), and reads it again until `count` has grown. The change is in force once
 // `digest` is that of setup::load_folder().
 
 // A process id alone may belong to another program by now.

@@ -8,8 +8,8 @@
 
 namespace quorate::setup {
 
-// node.toml with this person as its operator and administrator, in the place of the one whom an earlier
-// call wrote. There they hide no shared entry.
+// node.toml with this person as its operator and administrator, in the place of the one whom an
+// earlier call wrote. There they hide no shared entry.
 std::string with_operator(const std::string& node_toml, const config::PersonFile& person);
 // node.toml with what `quorate setup quorum` needs for a while: the offer, and the other operators'
 // clients, in hex. An empty offer removes both.
@@ -24,8 +24,8 @@ struct SharedDrafts {
 // `field_not_allowed` if a node could not apply them.
 Result<SharedDrafts> drafts_of(const setup::Folder& files);
 
-// Renames to FILE.old each file all of whose people and sections are shared. A shared operator who has
-// the role node-operator here moves to node.toml.
+// Renames to FILE.old each file all of whose people and sections are shared. A shared operator who
+// has the role node-operator here moves to node.toml.
 setup::Changes tidy(const setup::Folder& files, const changes::ChangeSet& set);
 
 // Writes out what the node applies of `set`, and removes `follow`.

@@ -1,5 +1,5 @@
-// DIR/known.json: what a node's database has that the operator's commands mention. They can't open the
-// database while the node runs, so the node writes this. It is for advice, and decides nothing.
+// DIR/known.json: what a node's database has that the operator's commands mention. They can't open
+// the database while the node runs, so the node writes this. It is for advice, and decides nothing.
 
 #pragma once
 

@@ -45,7 +45,8 @@ std::string groups_and_roles(const PersonEntry& entry) {
   return format_counted(entry.groups, "group") + " and " + format_counted(entry.roles, "role");
 }
 
-// A key's comment names the clients whose cards brought it, so that a laptop can be dismissed whole.
+// A key's comment names the clients whose cards brought it, so that a laptop can be dismissed
+// whole.
 std::string client_mark(const ed25519::Point& identity) {
   return "client:" + short_identity(identity);
 }

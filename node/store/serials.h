@@ -77,8 +77,8 @@ class Serials {
   Status take(const Certificate& certificate, const Id& request_id, std::uint64_t leaf);
   Status take_for_ever(const Id& root_id, std::uint64_t serial, const Id& request_id);
 
-  // Frees up to `max_rows` serials in `live` whose certificates expired more than `retention_s` before
-  // the horizon. Returns the number freed.
+  // Frees up to `max_rows` serials in `live` whose certificates expired more than `retention_s`
+  // before the horizon. Returns the number freed.
   Result<std::size_t> prune(std::uint64_t horizon_s, std::size_t max_rows);
 
  private:

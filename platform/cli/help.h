@@ -14,8 +14,8 @@ namespace quorate::cli {
 
 enum class Shown { usual, all };
 
-// `name` is the command as it is typed: "quorate root create". Text is wrapped at 100 columns. Lines of
-// the notes that begin with two blanks are examples, and stay as they are.
+// `name` is the command as it is typed: "quorate root create". Text is wrapped at 100 columns.
+// Lines of the notes that begin with two blanks are examples, and stay as they are.
 std::string help_text(const Command& command, const std::string& name, Shown detail);
 
 // Every command and option, for script/docs.

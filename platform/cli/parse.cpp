@@ -39,8 +39,8 @@ std::string did_you_mean(const std::string& argument, const std::vector<std::str
   return suggestion.empty() ? "" : "; did you mean `" + suggestion + "`?";
 }
 
-// `argument` is one that the level's command did not know what to do with; `last` is the command that
-// the line came to.
+// `argument` is one that the level's command did not know what to do with; `last` is the command
+// that the line came to.
 EarlyExit explain(const Level& level, const Level& last, const std::string& argument) {
   const Command command = describe(*level.app);
   std::vector<std::string> known;

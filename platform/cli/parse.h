@@ -31,7 +31,8 @@ inline constexpr int exit_usage = 2;  // a mistake in the command line or a file
 inline constexpr int exit_internal = 70;
 inline constexpr int exit_try_again = 75;  // the service manager starts the program again
 
-// `PROGRAM: WHAT` on standard error, made printable. If that is closed, only the exit code can report a failure.
+// `PROGRAM: WHAT` on standard error, made printable. If that is closed, only the exit code can
+// report a failure.
 void complain(std::string_view program, std::string_view message);
 
 // For main(): starts libsodium, runs the program, and reports an exception as an internal error.

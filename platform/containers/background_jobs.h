@@ -8,8 +8,8 @@
 //   driver   Finish finish = background job();      on any thread
 //            finish();                      on the core's; then the same ask again
 //
-// `work` owns all that it reads and changes nothing, and `key` is a hash of all of that. So a result
-// is never out of date: where the state has changed, the core looks under another key.
+// `work` owns all that it reads and changes nothing, and `key` is a hash of all of that. So a
+// result is never out of date: where the state has changed, the core looks under another key.
 
 #pragma once
 

@@ -1,5 +1,5 @@
-// A request and its answer, without a socket: what a Service of platform/net is given and gives back,
-// so that whoever decides can be a core.
+// A request and its answer, without a socket: what a Service of platform/net is given and gives
+// back, so that whoever decides can be a core.
 
 #pragma once
 

@@ -381,7 +381,8 @@ void Connection::write(Answer answer) {
         return is_safe(header.first) && is_safe(header.second);
       });
   if (!is_whole) answer = {500, "text/plain; charset=utf-8", "no answer\n", {}};
-  // One buffer: given a head and a long body, Beast's TLS stream sends the head alone, and succeeds.
+  // One buffer: given a head and a long body, Beast's TLS stream sends the head alone, and
+  // succeeds.
   written_ = head_of(answer, is_last_);
   if (has_body(answer.status) && !is_head_) written_ += answer.body;
   close_after(limits_.request);

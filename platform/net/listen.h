@@ -25,8 +25,9 @@ Result<std::uint16_t> listen(boost::asio::ip::tcp::acceptor& acceptor,
 Status listen(boost::asio::local::stream_protocol::acceptor& acceptor,
               const std::filesystem::path& file, unsigned mode = 0660);
 
-// From the HOST:PORT of a settings file to an address that listen() can take. A machine that has just
-// booted may know neither the name nor the address yet, so both steps can succeed when tried again.
+// From the HOST:PORT of a settings file to an address that listen() can take. A machine that has
+// just booted may know neither the name nor the address yet, so both steps can succeed when tried
+// again.
 
 struct Endpoint {
   std::string host;  // as it was written
@@ -34,15 +35,16 @@ struct Endpoint {
 
   // `192.0.2.1:7201`, and for a name `192.0.2.1:7201 (alpha.example)`.
   std::string text() const;
-  // Where a name other than localhost gave a loopback address, as Debian has it for a machine's own.
+  // Where a name other than localhost gave a loopback address, as Debian has it for a machine's
+  // own.
   std::optional<std::string> loopback_warning() const;
 };
 
 // The first address of `host`. Blocks while a name server is asked. Fails with `io`.
 Result<Endpoint> resolve(const std::string& host, std::uint16_t port);
 
-// Fails with `io` while no interface has the address. All other faults, such as a port that is taken,
-// are left to listen().
+// Fails with `io` while no interface has the address. All other faults, such as a port that is
+// taken, are left to listen().
 Status check_is_up(const Endpoint& endpoint);
 
 }  // namespace quorate::net

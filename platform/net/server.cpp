@@ -45,7 +45,8 @@ Status Server::listen() {
     acceptor_ = std::move(acceptor);
   }
   ErrorCode failed;
-  // For accept_waiting(). Without the option Asio waits for the next connection after an aborted one.
+  // For accept_waiting(). Without the option Asio waits for the next connection after an aborted
+  // one.
   acceptor_.non_blocking(true, failed);
   if (!failed)
     acceptor_.set_option(boost::asio::socket_base::enable_connection_aborted(true), failed);
@@ -69,8 +70,9 @@ void Server::accept() {
   });
 }
 
-// One for each turn of the loop would leave the last of 1,000 waiting for 1,000 turns, each as long as
-// the requests of all the others. Only free places are filled so: a flood closes nobody any sooner.
+// One for each turn of the loop would leave the last of 1,000 waiting for 1,000 turns, each as long
+// as the requests of all the others. Only free places are filled so: a flood closes nobody any
+// sooner.
 void Server::accept_waiting() {
   while (connections_.size() < settings_.limits.connections &&
          (!settings_.tls || shaking_.size() < settings_.limits.handshakes)) {
@@ -101,8 +103,8 @@ void Server::welcome(Stream::socket socket) {
   });
 }
 
-// Whoever holds connections open must not keep others out. So nobody loses one to a network that has
-// more, and a request is cut off only for a network that has fewer: never for its own proxy.
+// Whoever holds connections open must not keep others out. So nobody loses one to a network that
+// has more, and a request is cut off only for a network that has fewer: never for its own proxy.
 bool Server::free_capacity(const std::string& network) {
   std::map<std::string_view, std::size_t> connection_counts;
   for (const auto& connection : connections_) ++connection_counts[connection->network()];

@@ -21,7 +21,8 @@ class Service {
   // thread, also after the client has gone, as long as the server's io_context lives. One that dies
   // without having been called answers 500, so no client waits for ever.
   virtual void answer(Request request, Reply reply) = 0;
-  // Whether it reads this target itself. One with several readings then comes with `path` undecoded.
+  // Whether it reads this target itself. One with several readings then comes with `path`
+  // undecoded.
   virtual bool takes_any_path(std::string_view /*target*/) const { return false; }
   // The answer to what the server refuses by itself, as server.h lists it. On the server's thread.
   virtual Answer refusal(unsigned status, const std::string& reason) {

@@ -5,7 +5,8 @@
 
 namespace quorate {
 
-// `READY=1`, `STATUS=...`. Does nothing unless systemd waits for it. If it is lost, the start times out.
+// `READY=1`, `STATUS=...`. Does nothing unless systemd waits for it. If it is lost, the start times
+// out.
 void notify_systemd(std::string_view state);
 
 }  // namespace quorate

@@ -14,7 +14,8 @@ namespace quorate {
 // Makes what was written to a file or folder durable. If that fails, errno says why.
 [[nodiscard]] bool sync_file(const OpenFile& file);
 
-// Has the disk begin to write, so that a later sync_file() is short. Only a hint, and only on Linux.
+// Has the disk begin to write, so that a later sync_file() is short. Only a hint, and only on
+// Linux.
 void begin_sync(const OpenFile& file);
 
 // Makes the names in the folder durable. An empty path is the current folder.

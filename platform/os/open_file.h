@@ -58,9 +58,9 @@ Result<std::optional<std::string>> read_line(std::istream& in, const std::string
 // moment leaves an empty file. If it can't be made, errno says why.
 OpenFile nameless_file(const std::string& folder);
 
-// A nameless file with this content, open at its start. Unlike a pipe, it lets neither a program nor
-// its caller wait for the other to read. It may reach a disk, so it is not for secrets. Fails with
-// `io`; errno then says why.
+// A nameless file with this content, open at its start. Unlike a pipe, it lets neither a program
+// nor its caller wait for the other to read. It may reach a disk, so it is not for secrets. Fails
+// with `io`; errno then says why.
 Result<OpenFile> temporary_file(ByteView content = {});
 
 // Takes over a new pipe or socket, and keeps it from the programs that we start from now on.

@@ -1,5 +1,5 @@
-// How a program of the machine is started for a command of ours: it gets signals as one started from
-// a shell does, whatever we block or ignore.
+// How a program of the machine is started for a command of ours: it gets signals as one started
+// from a shell does, whatever we block or ignore.
 //
 //   Spawning spawning;
 //   spawning.give(output, STDOUT_FILENO);

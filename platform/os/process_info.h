@@ -1,5 +1,5 @@
-// What the system tells about another process. POSIX has no calls for this, so Linux reads /proc, and
-// macOS asks libproc.
+// What the system tells about another process. POSIX has no calls for this, so Linux reads /proc,
+// and macOS asks libproc.
 
 #pragma once
 
@@ -25,7 +25,8 @@ struct ProcessInfo {
 // None if the process has ended, even where its parent has not waited for it yet, or is hidden.
 std::optional<ProcessInfo> process_info(pid_t process);
 
-// Empty if unknown. They only serve to recognise our servers, so macOS, which has none, never knows.
+// Empty if unknown. They only serve to recognise our servers, so macOS, which has none, never
+// knows.
 std::vector<std::string> command_line_of(pid_t process);
 std::filesystem::path working_folder_of(pid_t process);
 

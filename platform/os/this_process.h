@@ -22,9 +22,9 @@ std::vector<int> open_files_from(int first);
 // Whether memory that is not locked may be written to a disk.
 bool has_swap();
 
-// Catches SIGTERM, SIGINT and SIGHUP from now on, except those that we were started to ignore, as by
-// nohup. Returns a file that becomes readable when one has arrived. The signals still end a forked
-// child. Call it once. Fails with `io`.
+// Catches SIGTERM, SIGINT and SIGHUP from now on, except those that we were started to ignore, as
+// by nohup. Returns a file that becomes readable when one has arrived. The signals still end a
+// forked child. Call it once. Fails with `io`.
 Result<OpenFile> catch_stop_signals();
 
 }  // namespace quorate::os

@@ -100,7 +100,8 @@ Result<Addresses> addresses_of(const Host& host) {
   return out_of_reach(host, "looking up its name takes too long");
 }
 
-// Of libpq's report, which has a line for each try, with hints below. It also says where it connected.
+// Of libpq's report, which has a line for each try, with hints below. It also says where it
+// connected.
 std::string last_reason(std::string_view report) {
   std::string_view reason = report.substr(0, report.find('\n'));
   for (const std::string_view line : split(report, '\n')) {
@@ -189,7 +190,8 @@ Result<Handle> log_in(const std::string& options, const Host& host, const Passwo
 
 constexpr int oldest_release = 14;  // the first with idle_session_timeout
 
-// Whatever the server, the database or the role has as defaults. Those that a release lacks are left out.
+// Whatever the server, the database or the role has as defaults. Those that a release lacks are
+// left out.
 constexpr const char* set_up_session =
     "SELECT set_config(name, value, false) FROM (VALUES"
     // Otherwise the warning of a commit could be kept from us.
@@ -203,16 +205,16 @@ constexpr const char* set_up_session =
     " ('client_connection_check_interval', '1000'), ('tcp_keepalives_idle', '30'),"
     " ('tcp_keepalives_interval', '10'), ('tcp_keepalives_count', '3'),"
     // A plan is made once, perhaps while the table is empty, and must be good when that is large. A
-    // bitmap scan would read a whole range for one page of it. And a scan that can't be avoided looks
-    // so costly that the server would compile it, or start workers.
+    // bitmap scan would read a whole range for one page of it. And a scan that can't be avoided
+    // looks so costly that the server would compile it, or start workers.
     " ('plan_cache_mode', 'force_generic_plan'), ('enable_seqscan', 'off'),"
     " ('enable_bitmapscan', 'off'), ('jit', 'off'), ('max_parallel_workers_per_gather', '0')"
     ") AS wanted (name, value) WHERE current_setting(name, true) IS NOT NULL"
     // A server on Windows has that setting, and refuses every value but 0.
     " AND (name <> 'client_connection_check_interval' OR version() LIKE '%linux%')";
 
-// Any role may read these. The name of the current log file begins with the timeline. Opening pg_class
-// also makes the server take note of tables that were made while it waited for the lock.
+// Any role may read these. The name of the current log file begins with the timeline. Opening
+// pg_class also makes the server take note of tables that were made while it waited for the lock.
 constexpr const char* read_facts =
     "SELECT current_setting('fsync'), current_setting('full_page_writes'),"
     " current_setting('synchronous_commit'), pg_is_in_recovery(),"
@@ -247,9 +249,10 @@ constexpr const char* release_lock =
     "SELECT pg_advisory_unlock_all(), set_config('idle_session_timeout', '0', false),"
     " set_config('idle_in_transaction_session_timeout', '0', false)";
 
-// No timeout of the server runs while it waits for the rest of a pipeline, or for its client to take an
-// answer. A process that froze there would keep the lock for good, so those who wait end its session, as
-// a role may with its own. It is safe at any time: the holder's next statement or commit fails.
+// No timeout of the server runs while it waits for the rest of a pipeline, or for its client to
+// take an answer. A process that froze there would keep the lock for good, so those who wait end
+// its session, as a role may with its own. It is safe at any time: the holder's next statement or
+// commit fails.
 constexpr const char* end_frozen_holder =
     "SELECT pg_terminate_backend(pid) FROM pg_catalog.pg_locks"
     " JOIN pg_catalog.pg_stat_activity USING (pid)"
@@ -519,7 +522,8 @@ Result<std::unique_ptr<Connection>> start_session(const Url& url, const Settings
 
 Result<sql::Server::Locked> take_lock(Connection& connection, const sql::Server::Timeouts& timeouts,
                                       std::uint64_t silence_ms) {
-  // The idle time is committed first. An error after the lock has come would undo it, but not the lock.
+  // The idle time is committed first. An error after the lock has come would undo it, but not the
+  // lock.
   const Result<std::vector<Rows>> answers = connection.exchange(
       {Command("BEGIN"), with_milliseconds(set_idle_time, timeouts.idle_ms), Command("COMMIT"),
        with_milliseconds(wait_for_lock, timeouts.wait_ms), Command(read_facts)},

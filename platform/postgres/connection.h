@@ -1,5 +1,5 @@
-// One connection in libpq's pipeline mode. Statements leave together and end with a Sync, so that the
-// server's idle timeouts run whenever this process does something else.
+// One connection in libpq's pipeline mode. Statements leave together and end with a Sync, so that
+// the server's idle timeouts run whenever this process does something else.
 
 #pragma once
 
@@ -47,9 +47,9 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  // One round trip, with an answer for each command. After one has failed the server skips the rest,
-  // and this fails with `io`. So it does, and closes the connection, where that is lost or the server
-  // is silent for `silence_ms`, or has not finished in six times as long.
+  // One round trip, with an answer for each command. After one has failed the server skips the
+  // rest, and this fails with `io`. So it does, and closes the connection, where that is lost or
+  // the server is silent for `silence_ms`, or has not finished in six times as long.
   Result<std::vector<Rows>> exchange(const std::vector<Command>& commands,
                                      std::uint64_t silence_ms);
   // Does not wait. If the command fails, the next exchange() does, and closes the connection.
@@ -94,13 +94,15 @@ class Connection {
   std::string farewell_;  // why the server ended the connection
 };
 
-// What the driver itself asks of the server: a session's settings, whether commits last, and the lock.
+// What the driver itself asks of the server: a session's settings, whether commits last, and the
+// lock.
 
-// To the first of the URL's hosts that takes writes and keeps its commits. Fails as Server::connect().
+// To the first of the URL's hosts that takes writes and keeps its commits. Fails as
+// Server::connect().
 Result<std::unique_ptr<Connection>> start_session(const Url& url, const Settings& settings);
 
-// One round trip. Fails as Server::lock(); after any failure but `busy` the connection must be closed.
-// Leaves `connection` of the answer to the caller.
+// One round trip. Fails as Server::lock(); after any failure but `busy` the connection must be
+// closed. Leaves `connection` of the answer to the caller.
 Result<sql::Server::Locked> take_lock(Connection& connection, const sql::Server::Timeouts& timeouts,
                                       std::uint64_t silence_ms);
 // Whether the server still takes writes and keeps its commits. Not within a transaction.

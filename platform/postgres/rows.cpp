@@ -41,8 +41,8 @@ std::int64_t read_big_endian(ByteView bytes, Encoding encoding) {
   return static_cast<std::int64_t>(bits);
 }
 
-// Words of 16 bits: how many digits, the first one's weight, the sign, the scale, and then digits to
-// the base 10,000, without zeros at the end. None: it is no whole number of 64 bits.
+// Words of 16 bits: how many digits, the first one's weight, the sign, the scale, and then digits
+// to the base 10,000, without zeros at the end. None: it is no whole number of 64 bits.
 std::optional<std::int64_t> read_numeric(ByteView bytes) {
   const auto word = [&](std::int64_t number) -> std::int64_t {
     const auto at = static_cast<std::size_t>(2 * number);

@@ -91,7 +91,8 @@ class KnownText::Bound final : public sql::Statement {
     parameters_[*index] = value;
   }
 
-  // The type stays, so that a NULL needs no prepared statement of its own. The value may be a sealed key.
+  // The type stays, so that a NULL needs no prepared statement of its own. The value may be a
+  // sealed key.
   void clear(std::size_t index) {
     parameters_[index].is_null = true;
     parameters_[index].bytes = {};
@@ -199,7 +200,8 @@ class Tokens {
     return std::ranges::all_of(
         texts, [&](std::string_view expected) { return (*this)[i++].text == expected; });
   }
-  // What follows a list in brackets that has no brackets inside; `i` itself where none begins there.
+  // What follows a list in brackets that has no brackets inside; `i` itself where none begins
+  // there.
   std::size_t after_list(std::size_t i) const {
     if (!has(i, {"("})) return i;
     while (i < size() && !has(i, {")"})) ++i;

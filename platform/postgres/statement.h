@@ -1,4 +1,5 @@
-// The driver's side of queries. They outlive connections, each of which prepares a text at its first use.
+// The driver's side of queries. They outlive connections, each of which prepares a text at its
+// first use.
 
 #pragma once
 
@@ -17,8 +18,8 @@
 
 namespace quorate::postgres {
 
-// What the driver must know of a statement's text. It reads only words and marks, and where it is in
-// doubt it assumes what costs a round trip.
+// What the driver must know of a statement's text. It reads only words and marks, and where it is
+// in doubt it assumes what costs a round trip.
 
 // INSERT INTO t (a, b) VALUES (?1, ?2), perhaps with ON CONFLICT DO NOTHING.
 struct PlainInsert {
@@ -65,8 +66,8 @@ class KnownText {
   std::vector<std::unique_ptr<Bound>> statements_;
 };
 
-// The statements that wait for the next round trip, and the rows that are held back so that those of
-// one table leave as one statement.
+// The statements that wait for the next round trip, and the rows that are held back so that those
+// of one table leave as one statement.
 
 class Pending {
  public:

@@ -27,8 +27,8 @@ namespace quorate::sql {
 
 class Server;
 
-// Our numbers are unsigned, and SQL's are signed: they are bound and read bit for bit. This is for what
-// must keep its order, so that "for ever" stays the latest.
+// Our numbers are unsigned, and SQL's are signed: they are bound and read bit for bit. This is for
+// what must keep its order, so that "for ever" stays the latest.
 inline std::int64_t as_time(std::uint64_t value) {
   return static_cast<std::int64_t>(std::min<std::uint64_t>(value, INT64_MAX));
 }
@@ -117,11 +117,11 @@ class Query {
   }
   Query& bind_view(int parameter, Bytes&& blob) = delete;
 
-  // Whether there is a (further) row. Fails with `io`. A server sends all rows at the first step, so
-  // whoever reads a table that grows does so in pages.
+  // Whether there is a (further) row. Fails with `io`. A server sends all rows at the first step,
+  // so whoever reads a table that grows does so in pages.
   Result<bool> step() { return statement_->step(); }
-  // For statements whose rows nobody needs. Within a transaction a server's driver need not wait: later
-  // statements see the change, and a failure shows at one of them or at the commit.
+  // For statements whose rows nobody needs. Within a transaction a server's driver need not wait:
+  // later statements see the change, and a failure shows at one of them or at the commit.
   Status run() { return statement_->run(); }
   // The same, but it waits, and says how many rows were inserted, changed or deleted.
   Result<std::uint64_t> run_and_count() { return statement_->run_and_count(); }
@@ -139,8 +139,8 @@ class Query {
   }
   bool is_null(int column) const { return statement_->is_null(column); }
 
-  // The first columns, into Bytes, strings, numbers, arrays of bytes, and optionals of those for NULL.
-  // Fails with `io` where an array has another size.
+  // The first columns, into Bytes, strings, numbers, arrays of bytes, and optionals of those for
+  // NULL. Fails with `io` where an array has another size.
   template <typename... Values>
   Status read(Values&... values) const {
     Status status = Done{};
@@ -170,8 +170,8 @@ class Query {
   Statement* statement_;
 };
 
-// A Row whose members are the first columns, which have these types. Without any, Row is the type of
-// the first column.
+// A Row whose members are the first columns, which have these types. Without any, Row is the type
+// of the first column.
 template <typename Row, typename... Columns>
 Result<Row> row_of(const Query& query) {
   std::conditional_t<sizeof...(Columns) == 0, std::tuple<Row>, std::tuple<Columns...>> values{};
@@ -183,8 +183,8 @@ Result<Row> row_of(const Query& query) {
   }
 }
 
-// Takes part in every transaction of a database that several processes share. Where a call fails, so
-// does begin() or commit().
+// Takes part in every transaction of a database that several processes share. Where a call fails,
+// so does begin() or commit().
 class CommitWatch {
  public:
   virtual Status before_begin() = 0;
@@ -209,8 +209,8 @@ class Database {
   Database& operator=(const Database&) = delete;
 
   virtual Dialect dialect() const = 0;
-  // Null where no other process can change the database. Otherwise what is kept in memory holds only
-  // while the server's lock is held.
+  // Null where no other process can change the database. Otherwise what is kept in memory holds
+  // only while the server's lock is held.
   virtual Server* server() { return nullptr; }
 
   // For those who keep files of their own beside it.
@@ -281,8 +281,8 @@ class Database {
     return std::move(found).value_or(std::move(otherwise));
   }
 
-  // Everything between begin() and commit() is durable when commit() succeeds. Where that fails, all
-  // of it stands or nothing does, and nobody may be told of it.
+  // Everything between begin() and commit() is durable when commit() succeeds. Where that fails,
+  // all of it stands or nothing does, and nobody may be told of it.
   Status begin();
   Status commit();
   void roll_back();
@@ -291,23 +291,25 @@ class Database {
 
   // Between begin() and commit() or roll_back().
   bool is_in_transaction() const { return is_open_; }
-  // How often begin() and roll_back() were called (a commit that failed counts as the latter, unless
-  // it is known to stand): for those who keep in memory what a transaction wrote.
+  // How often begin() and roll_back() were called (a commit that failed counts as the latter,
+  // unless it is known to stand): for those who keep in memory what a transaction wrote.
   std::uint64_t begun() const { return begun_; }
   std::uint64_t rolled_back() const { return rolled_back_; }
-  // How many rows this process inserted, changed or deleted, committed or not. Compare two readings.
-  // It waits for statements that run() has not waited for.
+  // How many rows this process inserted, changed or deleted, committed or not. Compare two
+  // readings. It waits for statements that run() has not waited for.
   virtual std::uint64_t total_changes() = 0;
   // Of the data that is in use.
   virtual Result<std::uint64_t> size_bytes() = 0;
 
-  // A commit empties SQLite's log when that has `long_log_pages`, which takes several times as long as
-  // the commit itself. Who has answers waiting calls postpone_emptying() once, and empty_log() after
-  // they have left. Commits then step in only at four times that length. A server sees to its own log.
+  // A commit empties SQLite's log when that has `long_log_pages`, which takes several times as long
+  // as the commit itself. Who has answers waiting calls postpone_emptying() once, and empty_log()
+  // after they have left. Commits then step in only at four times that length. A server sees to its
+  // own log.
   static constexpr int long_log_pages = 1000;
   virtual void postpone_emptying() {}
-  // If the log has at least so many pages; with 0, no deleted row stays in any file either. Not within a
-  // transaction. A disk that fails here poisons the file, and this fails with `io` if the copy does too.
+  // If the log has at least so many pages; with 0, no deleted row stays in any file either. Not
+  // within a transaction. A disk that fails here poisons the file, and this fails with `io` if the
+  // copy does too.
   virtual Status empty_log(int /*least_pages*/) { return Done{}; }
 
   // Tries again to leave a poisoned file, as begin() does: before reading, where nothing is about
@@ -340,8 +342,8 @@ class Database {
   std::uint64_t rolled_back_ = 0;
 };
 
-// What a database has beside SQL where several processes share it: a connection that can be lost, and
-// one lock. PostgreSQL is such a server, and the simulator plays one.
+// What a database has beside SQL where several processes share it: a connection that can be lost,
+// and one lock. PostgreSQL is such a server, and the simulator plays one.
 //
 // The lock belongs to the connection, and outlasts commits. Only connect() and lock() make a
 // connection. So once it is lost every statement fails until one of those is called, and nothing is
@@ -350,8 +352,8 @@ class Database {
 class Server {
  public:
   // Does nothing where there is a connection. Fails with the cause and the way out:
-  //   configuration   a wrong password, no such database, TLS that is not verified, settings that lose
-  //                   commits
+  //   configuration   a wrong password, no such database, TLS that is not verified, settings that
+  //                   lose commits
   //   io              the server can't be reached, or is read-only
   // For a second after a failure it fails at once, in the same way.
   virtual Status connect() = 0;
@@ -367,8 +369,8 @@ class Server {
     std::uint64_t time_ms = 0;  // the server's clock
   };
   // Connects if need be, also where the old connection turns out to be dead. Checks the server's
-  // settings each time. Fails as connect() does, and with `busy` where another process kept the lock.
-  // Neither within a transaction nor with the lock held.
+  // settings each time. Fails as connect() does, and with `busy` where another process kept the
+  // lock. Neither within a transaction nor with the lock held.
   virtual Result<Locked> lock(const Timeouts& timeouts) = 0;
   // Does nothing where it is not held. Not within a transaction.
   virtual void unlock() = 0;
@@ -378,8 +380,8 @@ class Server {
   // Those in which the open transaction has inserted, changed or deleted a row.
   virtual Result<std::set<std::string>> changed_tables() = 0;
 
-  // Until the connection ends, all queries see the database as it is now, and nothing can be written.
-  // For a command that reads for long while replicas go on. Not with the lock held.
+  // Until the connection ends, all queries see the database as it is now, and nothing can be
+  // written. For a command that reads for long while replicas go on. Not with the lock held.
   virtual Status read_snapshot() = 0;
 
  protected:

@@ -47,8 +47,8 @@ class Files {
   // A file that is there; it dies before this object. Fails with `io`.
   enum class Access { read, write };
   virtual Result<std::unique_ptr<File>> open(const std::filesystem::path& file, Access access) = 0;
-  // Makes the folder where there is none, with mode 0700. Afterwards its own name and the names in it
-  // are durable. Fails with `io`.
+  // Makes the folder where there is none, with mode 0700. Afterwards its own name and the names in
+  // it are durable. Fails with `io`.
   virtual Status settle_folder(const std::filesystem::path& folder) = 0;
 
   // Fails with `io` where the folder's file system is read-only, or has less than so many bytes

@@ -1,4 +1,5 @@
-// Names that others may have chosen, for messages. Each result is one line without control characters.
+// Names that others may have chosen, for messages. Each result is one line without control
+// characters.
 
 #pragma once
 

@@ -15,8 +15,8 @@ struct ParsedDuration {
 
 inline constexpr std::uint64_t common_year_s = std::uint64_t{365} * 86'400;
 
-// "90s", "1.5h", "1h30m", "12h0m0s": numbers of at most ten digits and three decimals, each followed
-// by one of ns, us, ms, s, m, h, d, w and y.
+// "90s", "1.5h", "1h30m", "12h0m0s": numbers of at most ten digits and three decimals, each
+// followed by one of ns, us, ms, s, m, h, d, w and y.
 std::optional<ParsedDuration> parse_duration(std::string_view text,
                                              std::uint64_t year_s = common_year_s);
 

@@ -1,5 +1,5 @@
-// nlohmann's library parses any depth, and then copies, compares and writes a value by recursion. So
-// JSON that we have not just written ourselves is measured first:
+// nlohmann's library parses any depth, and then copies, compares and writes a value by recursion.
+// So JSON that we have not just written ourselves is measured first:
 //
 //   const json value = json::parse(unless_too_deep(text), nullptr, false);
 

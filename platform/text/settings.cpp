@@ -40,7 +40,8 @@ std::string place(const std::string& file, std::size_t line) {
   return file + ":" + std::to_string(line) + ": ";
 }
 
-// Messages quote the file, and go on into logs and a node's status. A key may be as long as its file.
+// Messages quote the file, and go on into logs and a node's status. A key may be as long as its
+// file.
 Unexpected<Error> mistake(std::string message) {
   constexpr std::size_t longest = 2000;
   if (message.size() > longest) {
@@ -171,7 +172,8 @@ std::size_t size_of_string(std::string_view text) {
   return text.size();
 }
 
-// No less than what the parser would build, counted from what stands outside of strings and comments.
+// No less than what the parser would build, counted from what stands outside of strings and
+// comments.
 class Extent {
  public:
   // Says which limit this character goes beyond.
@@ -274,7 +276,8 @@ Result<std::string> toml_text(std::string_view text) {
   return out;
 }
 
-// Where the text first goes beyond these limits, or `max_section_count`. `text` is from toml_text().
+// Where the text first goes beyond these limits, or `max_section_count`. `text` is from
+// toml_text().
 std::optional<Excess> first_excess(std::string_view text) {
   Extent extent;
   for (std::size_t i = 0; i < text.size(); i += size_of_token(text.substr(i))) {
@@ -343,8 +346,8 @@ struct Section::Position {
     }
     return {};
   }
-  // Why nobody asked for a key that stands here. In TOML everything below a section's header belongs
-  // to that section, which people forget who add a line at the end of a file.
+  // Why nobody asked for a key that stands here. In TOML everything below a section's header
+  // belongs to that section, which people forget who add a line at the end of a file.
   std::string likely_slip(std::string_view written) const {
     if (known_outside.contains(written)) {
       const std::size_t end = path.rfind('.', path.size() - 2);

@@ -1,5 +1,6 @@
-// TOML that a person wrote. Unknown keys and words are errors, because a misspelt one would silently
-// mean something else; and every error (`configuration`) says where it is and what belongs there:
+// TOML that a person wrote. Unknown keys and words are errors, because a misspelt one would
+// silently mean something else; and every error (`configuration`) says where it is and what belongs
+// there:
 // "node.toml:12: `longest`: expected a duration like "24h"".
 //
 //   QUORATE_TRY(Section file, Section::parse(text, "node.toml"));
@@ -39,8 +40,8 @@ struct Rate {
 
 using Words = std::vector<std::string_view>;
 
-// "; did you mean `forbidden`?": where somebody who wrote this may have meant one of these words, in
-// another case, with a slip or two, or only begun. Empty where none is close.
+// "; did you mean `forbidden`?": where somebody who wrote this may have meant one of these words,
+// in another case, with a slip or two, or only begun. Empty where none is close.
 std::string did_you_mean(std::string_view written, const Words& choices);
 
 // The text as TOML writes it, in quotes: for files that programs write.
@@ -127,8 +128,8 @@ class Section {
   // The same about one item of a list, which may stand lines below the key.
   [[nodiscard]] Unexpected<Error> expected(std::string_view key, const Item& item,
                                            std::string_view expectation) const;
-  // For a text that must be one of these words: "expected key, oidc or key+oidc, not `Oidc`; did you
-  // mean `oidc`?"
+  // For a text that must be one of these words: "expected key, oidc or key+oidc, not `Oidc`; did
+  // you mean `oidc`?"
   [[nodiscard]] Unexpected<Error> expected_keyword(std::string_view key, const Item& written,
                                                    const Words& choices) const;
   [[nodiscard]] Unexpected<Error> expected_keyword(std::string_view key, const std::string& written,

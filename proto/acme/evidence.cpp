@@ -10,7 +10,8 @@ namespace quorate::acme {
 namespace {
 
 static_assert(ledger::type_in_verdict(statement::acme_evidence) == statement::oidc_evidence);
-// The evidence begins with the order's length in four bytes, and so with the 00 that auditors go by.
+// The evidence begins with the order's length in four bytes, and so with the 00 that auditors go
+// by.
 static_assert(order_limit < std::size_t{1} << 24);
 
 Result<NodeValidation> read_node_validation(encoding::Reader& in, const OrderParams& params) {

@@ -53,8 +53,8 @@ ValidationResult make_validation_result(const ed25519::SigningKey& identity, con
 // A node's answer to `look`.
 encoding::Signed sign_validation_result(const ed25519::SigningKey& identity, const OrderId& id,
                                         std::size_t index, const Seen& seen);
-// Reads such an answer. `malformed`; `signature_invalid` unless this node signed it for this order and
-// place. The caller compares the method with the one that it asked for.
+// Reads such an answer. `malformed`; `signature_invalid` unless this node signed it for this order
+// and place. The caller compares the method with the one that it asked for.
 Result<ValidationResult> verify_validation_result(const encoding::Signed& answer,
                                                   const ed25519::Point& node, const OrderId& id,
                                                   std::size_t index);
@@ -92,12 +92,12 @@ Result<Evidence> decode_evidence(ByteView bytes);
 // For the front end: the request for this statement, with the witnesses put into their order.
 // `evidence_malformed` where a node would say so.
 Result<statement::Request> request_for(const statement::Statement& statement, Evidence evidence);
-// For a request of which statement::has_acme() holds. `evidence_malformed`, also if the request has other
-// evidence, or its statement is of no X.509 leaf.
+// For a request of which statement::has_acme() holds. `evidence_malformed`, also if the request has
+// other evidence, or its statement is of no X.509 leaf.
 Result<Evidence> evidence_in(const statement::Request& request);
 
-// For an auditor: `type` is that of a ledger::SeenEvidence, and `text` stood behind its `data`. Nothing
-// if that is other evidence, or does not decode.
+// For an auditor: `type` is that of a ledger::SeenEvidence, and `text` stood behind its `data`.
+// Nothing if that is other evidence, or does not decode.
 std::optional<Evidence> evidence_behind(std::uint8_t type, ByteView text);
 
 // How many signatures verify_validation_results() verifies.

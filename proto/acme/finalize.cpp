@@ -25,7 +25,8 @@ Result<T> as_misfit(Result<T> result, const std::string& before = "") {
 }
 
 // Nodes store the JWS, so it has little room for padding. With two RSA keys of 8,192 bits it takes
-// some 7 KiB without names. A name has up to 4 bytes of DER before it, and base64url twice makes 16 of 9.
+// some 7 KiB without names. A name has up to 4 bytes of DER before it, and base64url twice makes 16
+// of 9.
 std::size_t jws_capacity(const OrderParams& params) {
   std::size_t max_size = std::size_t{10} * 1024;
   for (const x509::Name& name : params.names) max_size += 2 * (name.value.size() + 4);

@@ -1,5 +1,5 @@
-// Terms with the stamps of the nodes that have checked them. An order's id covers the stamps, and tokens
-// follow from the id, so nobody knows a token before the nodes have seen the order's date.
+// Terms with the stamps of the nodes that have checked them. An order's id covers the stamps, and
+// tokens follow from the id, so nobody knows a token before the nodes have seen the order's date.
 //
 //   stamp     sign("acme-stamp", terms)
 //   order     blob terms ‖ list(raw32 identity key ‖ raw64 stamp)
@@ -42,8 +42,8 @@ inline constexpr std::size_t jws_limit = std::size_t{36} * 1024;
 // RSA of 2,048 to 8,192 bits with an exponent as in statements, P-256, P-384, P-521 or Ed25519.
 class AccountKey {
  public:
-  // A JWK as a client writes it: with blanks, in any order, and with more members. `malformed` if it is
-  // no JSON object, else `key_not_allowed`.
+  // A JWK as a client writes it: with blanks, in any order, and with more members. `malformed` if
+  // it is no JSON object, else `key_not_allowed`.
   static Result<AccountKey> parse(std::string_view jwk);
   // The same, and `malformed` unless it is exactly what jwk() gives.
   static Result<AccountKey> decode(std::string_view jwk);
@@ -57,7 +57,8 @@ class AccountKey {
 
   // `signature_invalid`, also if `alg` does not fit the key.
   Status verify(const jose::Jws& jws) const;
-  // Reads a JWS in the compact form, and verifies it. `too_large` above jws_limit, else `signature_invalid`.
+  // Reads a JWS in the compact form, and verifies it. `too_large` above jws_limit, else
+  // `signature_invalid`.
   Result<jose::Jws> open(std::string_view compact) const;
 
  private:
@@ -75,8 +76,8 @@ inline constexpr std::array account_algorithms = {jose::Algorithm::rs256, jose::
 
 // What an order asks for, and the one statement that follows from it: docs/protocol/acme.md.
 //
-//   terms  u8 version=1 ‖ raw32 root id ‖ str root name ‖ str profile ‖ raw32 account ‖ raw16 random
-//          ‖ u64 opened ‖ u64 valid_before ‖ u8 usages ‖ list(u8 tag ‖ blob name)
+//   terms  u8 version=1 ‖ raw32 root id ‖ str root name ‖ str profile ‖ raw32 account ‖ raw16
+//          random ‖ u64 opened ‖ u64 valid_before ‖ u8 usages ‖ list(u8 tag ‖ blob name)
 //
 // Version 2 has the same fields, and asks for a common name.
 
@@ -102,8 +103,9 @@ struct OrderParams {
   friend bool operator==(const OrderParams&, const OrderParams&) = default;
 };
 
-// The name for an identifier of RFC 8555 or RFC 8738: a host in lower case, an address as its bytes.
-// `unknown_kind` for other types than `dns` and `ip`; `name_not_allowed` says which rule it breaks.
+// The name for an identifier of RFC 8555 or RFC 8738: a host in lower case, an address as its
+// bytes. `unknown_kind` for other types than `dns` and `ip`; `name_not_allowed` says which rule it
+// breaks.
 Result<x509::Name> name_of_identifier(std::string_view type, std::string_view value);
 // Ascending by tag and bytes, each once.
 std::vector<x509::Name> in_order(std::vector<x509::Name> names);

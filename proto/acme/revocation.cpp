@@ -41,7 +41,8 @@ bool is_for_tls(const x509::DeclaredFields& fields) {
   return !fields.is_ca && (fields.usages || std::ranges::none_of(fields.lost, is_usage));
 }
 
-// `params` has root, profile and account. The certificate says the rest of what the statement holds.
+// `params` has root, profile and account. The certificate says the rest of what the statement
+// holds.
 bool was_ordered_under(OrderParams params, const x509::Certificate& certificate,
                        const x509::DeclaredFields& fields) {
   if (!certificate.key || !fields.usages) return false;

@@ -1,5 +1,5 @@
-// A subscriber's request to revoke a certificate. The front end keeps it, and whoever writes revocation
-// lists checks it again, so the front end can revoke nothing by itself.
+// A subscriber's request to revoke a certificate. The front end keeps it, and whoever writes
+// revocation lists checks it again, so the front end can revoke nothing by itself.
 //
 //   revocation request  u8 version=1 ‖ blob JWK ‖ blob JWS ‖ str profile
 //                       version=2 goes on: list(blob JWK ‖ blob JWS)
@@ -51,20 +51,22 @@ struct Revocation {
   x509::Certificate certificate;
   std::uint8_t reason = 0;
 };
-// Verifies nothing: for finding the root and the profile that check_revocation() needs. `malformed`:
+// Verifies nothing: for finding the root and the profile that check_revocation() needs.
+// `malformed`:
 // the payload has other members than `certificate` and `reason`, or no certificate.
 // `field_not_allowed`: the reason is none of 0, 1, 3, 4, 5 and 9.
 Result<Revocation> read_revocation(std::string_view payload);
 
-// The whole check, for the root of this name. `issuer` is x509::Issuer::of() its epoch record, also where
-// the root stands under a parent: the chain plays no part. Fails with
+// The whole check, for the root of this name. `issuer` is x509::Issuer::of() its epoch record, also
+// where the root stands under a parent: the chain plays no part. Fails with
 //   malformed, too_large   the forms; `url` does not end in /revoke; as read_revocation()
 //   signature_invalid      the JWS does not hold under the JWK
 //   field_not_allowed      the reason
 //   unknown_root           this root did not sign the certificate
 //   expired                the certificate has ended
-//   requester_not_allowed  it is no server's or client's; or the JWK is neither the certificate's key nor
-//                          that of the account that ordered it under this profile, nor its successor
+//   requester_not_allowed  it is no server's or client's; or the JWK is neither the certificate's
+//                          key nor that of the account that ordered it under this profile, nor its
+//                          successor
 Result<Revocation> check_revocation(const RevocationRequest& request, const std::string& root,
                                     const x509::Issuer& issuer, std::uint64_t now_s);
 

@@ -14,8 +14,8 @@ using statement::JsonFields;
 
 constexpr std::string_view skopeo_prefix("\0sigstore-json\n", 15);
 
-// cosign tries several formats in turn, and ignores the letter case of names. With a further member,
-// it could verify another signature than the one that is traced.
+// cosign tries several formats in turn, and ignores the letter case of names. With a further
+// member, it could verify another signature than the one that is traced.
 Status finish_except(JsonFields& fields, std::initializer_list<const char*> ignored) {
   for (const char* name : ignored) {
     if (fields.has(name)) QUORATE_CHECK(fields.take(name));

@@ -98,8 +98,9 @@ struct Decision {
 // One JSON object without blanks, for the log.
 std::string to_json(const Decision& decision);
 
-// One JSON object for a log, without blanks, in ASCII, with its members in the order of their names.
-// A gateway writes one for each request, and a JSON library's tree cost it more than the signatures did.
+// One JSON object for a log, without blanks, in ASCII, with its members in the order of their
+// names. A gateway writes one for each request, and a JSON library's tree cost it more than the
+// signatures did.
 
 class LogLine {
  public:

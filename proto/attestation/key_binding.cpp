@@ -48,8 +48,8 @@ bool is_of_envoy(std::string_view text) {
   return first.size() < text.size() && std::ranges::find(envoy_keys, first) != envoy_keys.end();
 }
 
-// Where a `KEY=VALUE` ends. Quotes are around a whole value: else a client could hide what Envoy adds
-// to his own words, behind one that he leaves open.
+// Where a `KEY=VALUE` ends. Quotes are around a whole value: else a client could hide what Envoy
+// adds to his own words, behind one that he leaves open.
 std::optional<std::size_t> end_of_pair(std::string_view text) {
   std::size_t at = std::min(text.find_first_of("=;,"), text.size());
   if (!text.substr(at).starts_with("=\"")) {

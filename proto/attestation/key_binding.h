@@ -31,9 +31,9 @@ Result<std::string> jwk_thumbprint(const nlohmann::json& jwk);
 //   Traefik  X-Forwarded-Tls-Client-Cert        base64 of the DER, without the lines around it
 //   others   Client-Cert (RFC 9440)             the same between two colons
 //
-// A client may send more certificates than its own, and those may be anybody's. In Envoy's `Chain` its
-// own comes first; whatever else has several is refused. So are Traefik's lists: whoever knows that a
-// header is Traefik's hands over what stands before the first comma.
+// A client may send more certificates than its own, and those may be anybody's. In Envoy's `Chain`
+// its own comes first; whatever else has several is refused. So are Traefik's lists: whoever knows
+// that a header is Traefik's hands over what stands before the first comma.
 
 inline constexpr std::size_t forwarded_certificate_limit = std::size_t{32} * 1024;
 

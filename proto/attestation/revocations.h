@@ -50,8 +50,8 @@ class Revocations {
   std::map<std::pair<statement::RevocationType, std::string>, std::uint64_t, std::less<>> entries_;
 };
 
-// The revocation lists of one root that a verifier holds (docs/protocol/lists-and-bundles.md): the newest,
-// and when those before it were issued.
+// The revocation lists of one root that a verifier holds (docs/protocol/lists-and-bundles.md): the
+// newest, and when those before it were issued.
 //
 //   StoredLists held(root, list);           // both as the trust bundle names them
 //   held.take(envelope)                   // whatever comes, in any order; store what is `newest`

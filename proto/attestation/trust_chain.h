@@ -1,5 +1,5 @@
-// Follows a chain of trust bundles (docs/protocol/lists-and-bundles.md): which roots there are today, as far
-// as somebody who began with one hash can know.
+// Follows a chain of trust bundles (docs/protocol/lists-and-bundles.md): which roots there are
+// today, as far as somebody who began with one hash can know.
 //
 //   TrustChain chain(sha256);                     // of the first bundle, from a source one trusts
 //   for each envelope that a node, a file or a web server has:

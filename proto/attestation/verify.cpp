@@ -22,8 +22,8 @@ using statement::AccessPayload;
 using statement::RevocationType;
 using std::to_string;
 
-// Signers take a list that was issued up to five minutes ahead of their clocks. A gateway that is further
-// behind one than this would let in whose time is over.
+// Signers take a list that was issued up to five minutes ahead of their clocks. A gateway that is
+// further behind one than this would let in whose time is over.
 constexpr std::uint64_t clock_difference_s = 600;
 
 struct Denial {

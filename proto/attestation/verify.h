@@ -1,5 +1,5 @@
-// The ten steps between an attestation and an open door (docs/protocol/statements.md has the statement): a
-// function of the envelope, the policy and what the gateway knows at this moment.
+// The ten steps between an attestation and an open door (docs/protocol/statements.md has the
+// statement): a function of the envelope, the policy and what the gateway knows at this moment.
 //
 //   Context context;              // knows nothing: everything would be denied
 //   context.now_s = …; context.audience = "gw.example"; context.resource = …

@@ -36,7 +36,8 @@ Result<Conviction> validate_rsa(const WrongPartial& evidence) {
   const Conviction guilty{*evidence.record.members.find(first.sender), first.context.request_id,
                           first.document};
   const rsa::Padded message = rsa::Padded::pkcs1(sharing, evidence.to_be_signed);
-  // A dealer who chose a small prime can find such a document, and every honest partial of it would look wrong.
+  // A dealer who chose a small prime can find such a document, and every honest partial of it would
+  // look wrong.
   if (!rsa::Modulus(rsa::Integer(sharing.modulus)).is_unit(message.number())) {
     return fail(Code::deal_invalid, "this document reveals a factor of the root's key");
   }

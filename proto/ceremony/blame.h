@@ -6,8 +6,8 @@
 //
 // The certificate makes it portable. Every member of the ceremony has signed the record that the
 // verification shares come from, so its liar can't say that it held another share. Against a record
-// whose ceremony never ended an honest node would look guilty: verify_blame(), which takes the record as
-// it stands, is for those who trust it already.
+// whose ceremony never ended an honest node would look guilty: verify_blame(), which takes the
+// record as it stands, is for those who trust it already.
 
 #pragma once
 
@@ -97,8 +97,8 @@ Result<Culprit> find_culprit(const Proposal& proposal, const std::vector<Signed>
                              const Signed& deal, const Signed& complaint);
 
 // One member, one ceremony, one step, two different bodies: the member is guilty. `label` is the
-// step's: hello_label_of() or deal_label_of(). Fails with `malformed` (another label, the bodies are equal,
-// or not of this ceremony), `signature_invalid` (no member signed both).
+// step's: hello_label_of() or deal_label_of(). Fails with `malformed` (another label, the bodies
+// are equal, or not of this ceremony), `signature_invalid` (no member signed both).
 Result<frost::Identifier> validate_equivocation(const Proposal& proposal, std::string_view label,
                                                 const Signed& first, const Signed& second);
 

@@ -101,12 +101,14 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes);
 
 // Of an encoded record, without the cost of decoding it. The name is empty where it has none.
 [[nodiscard]] std::uint8_t record_version(ByteView record);
-// Whether programs without the feature `integrations` fail to decode this root's records. They would
-// reject a node's whole description, or a home's whole list of roots, so they must not see one.
+// Whether programs without the feature `integrations` fail to decode this root's records. They
+// would reject a node's whole description, or a home's whole list of roots, so they must not see
+// one.
 [[nodiscard]] bool needs_integrations(const EpochRecord& record);
 std::string root_name(ByteView record);
 
-// The points of records and proposals are the same few, in each step and in each node's description:
+// The points of records and proposals are the same few, in each step and in each node's
+// description:
 // checking them anew each time was half of what a refresh cost its leader.
 
 // Point::parse(), which remembers some that it has accepted. For public points only.

@@ -82,8 +82,8 @@ Result<Published> read_published(encoding::Reader& in) {
 Result<HandoverNames> read_names(encoding::Reader& in) {
   if (in.left() >= largest_part_of_names)
     return fail(Code::too_large, "a part with names has at most 768 KiB");
-  // Above what any release has. A longer one could grow when it is merged, and then no honest member
-  // could hand it on.
+  // Above what any release has. A longer one could grow when it is merged, and then no honest
+  // member could hand it on.
   constexpr std::size_t max_name_length = 1024;
   constexpr std::size_t longest_content = 128;
   QUORATE_TRY(const std::uint16_t count, in.count(UINT16_MAX, "names"));

@@ -41,7 +41,8 @@ auto& get_alternative(Variant& variant) {
 // Added to the kind's number in every proposal of a root after its import.
 inline constexpr std::uint8_t imported_bit = 0x80;
 // In an import the base is a quorum of one: the key itself, under this index. The dealer of
-// an RSA key stands there, too, by the key that he signs with; in the bytes he has a field of his own.
+// an RSA key stands there, too, by the key that he signs with; in the bytes he has a field of his
+// own.
 inline constexpr std::uint16_t holder_index = 65535;
 
 struct Member {
@@ -132,11 +133,12 @@ Status check(const Proposal& proposal);
 // What the documents of a ceremony have in common.
 
 inline constexpr std::size_t max_members = 64;
-// How long a proposal may stay open; `default_lifetime_s` of client/ceremony/proposal.h is what `quorate` asks for.
-// How long it waits for the members then is `default_timeout_s` in client/operations/roots/lead_ceremony.h.
+// How long a proposal may stay open; `default_lifetime_s` of client/ceremony/proposal.h is what
+// `quorate` asks for. How long it waits for the members then is `default_timeout_s` in
+// client/operations/roots/lead_ceremony.h.
 inline constexpr std::uint64_t max_window_s = 30ULL * 24 * 3600;
-// A refresh that no administrator signed is good for exactly this long, and a node takes part in one
-// at a time.
+// A refresh that no administrator signed is good for exactly this long, and a node takes part in
+// one at a time.
 inline constexpr std::uint64_t timed_refresh_window_s = 24ULL * 3600;
 inline constexpr std::uint64_t max_drill_s = 24ULL * 3600;
 

@@ -50,8 +50,8 @@ struct TakenRetirement {
   bool is_taken_back = false;
 };
 
-// `ends` of a retirement that came with a hand-over: the root is turned off, and the share stays until
-// the node's own operator has accepted the retirement.
+// `ends` of a retirement that came with a hand-over: the root is turned off, and the share stays
+// until the node's own operator has accepted the retirement.
 inline constexpr std::uint64_t ends_on_confirmation = 253'402'300'799;
 
 // A reshare after which the node signs nothing until it knows what the old members knew.

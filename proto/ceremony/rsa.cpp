@@ -57,7 +57,8 @@ Result<RsaBody> decode_rsa_body(ByteView bytes) {
 
 namespace {
 
-// Of all deals together. The rest of a certificate, and of a message of 1 MiB, takes less than 256 KiB.
+// Of all deals together. The rest of a certificate, and of a message of 1 MiB, takes less than 256
+// KiB.
 constexpr std::size_t sub_deals_limit = std::size_t{768} * 1024;
 
 Result<std::vector<Bytes>> read_equally_long(encoding::Reader& reader, std::size_t count,

@@ -90,7 +90,8 @@ Checked<Opening> check_opening(const Hellos& hellos, const Member& member, const
 // Of a refresh or reshare.
 rsa::Change rsa_change(const Proposal& proposal);
 rsa::SubDeals sub_deals_of(const std::vector<Deal>& deals);
-// `limits`: the members, how long shares would become, and whether the certificate fits into a message.
+// `limits`: the members, how long shares would become, and whether the certificate fits into a
+// message.
 Status check_rsa_change(const Proposal& proposal);
 
 // For transcript.cpp, which others call through message.h and transcript.h.
@@ -104,8 +105,8 @@ Status check_rsa_deal(const Proposal& proposal, const Deal& deal);
 // Fails as rsa::next_sharing() does.
 Result<EpochRecord> conclude_rsa(const Proposal& proposal, const std::vector<Deal>& deals);
 
-// The two files that are carried to a dealer without a network, and back. Each is an armour around the
-// layout of a certificate without confirms:
+// The two files that are carried to a dealer without a network, and back. Each is an armour around
+// the layout of a certificate without confirms:
 //
 //   QUORATE TO DEALER   proposal, hellos, and of an RSA root the openings in the place of deals
 //   QUORATE DEALT       proposal, and the one deal
@@ -125,8 +126,8 @@ struct FromDealer {
 std::string armour(const ToDealer& file);
 std::string armour(const FromDealer& file);
 
-// The proposal is checked, and of a deal or an import; the deal is signed by its dealer, and for it.
-// Fail with `malformed`, `too_large`, `signature_invalid`, and as check() does.
+// The proposal is checked, and of a deal or an import; the deal is signed by its dealer, and for
+// it. Fail with `malformed`, `too_large`, `signature_invalid`, and as check() does.
 Result<ToDealer> decode_to_dealer(std::string_view text);
 Result<FromDealer> decode_from_dealer(std::string_view text);
 

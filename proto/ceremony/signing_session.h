@@ -45,8 +45,8 @@ Bytes encode(const PartialBody& body);
 // Exactly 66 bytes, the scalar canonical: otherwise `malformed` or `unknown_participant`.
 Result<PartialBody> decode_partial(ByteView bytes);
 
-// What a brief answer has in place of a signature of its own: docs/protocol/signing.md, "Brief answers".
-// A node signs once for a slice, the partials that it has computed and checked together:
+// What a brief answer has in place of a signature of its own: docs/protocol/signing.md, "Brief
+// answers". A node signs once for a slice, the partials that it has computed and checked together:
 //
 //   slice body = u32 size ‖ raw32 root                                         sign("partials")
 //
@@ -93,8 +93,8 @@ struct SignedSlice {
 // Of at least one body.
 SignedSlice sign_slice(const ed25519::SigningKey& identity, std::span<const Bytes> bodies);
 
-// Whether this node signed the body of a FROST partial: by itself where there is no slice, and else as
-// one of that slice, which takes both of the checks below.
+// Whether this node signed the body of a FROST partial: by itself where there is no slice, and else
+// as one of that slice, which takes both of the checks below.
 [[nodiscard]] bool is_signed_by(const ed25519::Point& identity, const encoding::Signed& partial,
                                 const std::optional<IndexInSlice>& slice);
 [[nodiscard]] bool is_slice_signed(const ed25519::Point& identity, const IndexInSlice& slice,

@@ -89,7 +89,8 @@ Status check_frost_deal(const Proposal& proposal, const Deal& deal) {
   return dkg::check_proof(deal.sender, dealt.commitments, *dealt.proof, deal.ceremony);
 }
 
-// All that can be checked without a share: that the dealer knows what it deals, or deals what it has.
+// All that can be checked without a share: that the dealer knows what it deals, or deals what it
+// has.
 Status check_dealt(const Proposal& proposal, const Deal& deal) {
   switch (proposal.algorithm()) {
     case Algorithm::ed25519: return check_frost_deal(proposal, deal);

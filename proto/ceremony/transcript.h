@@ -1,5 +1,5 @@
-// The steps that every member and every client checks alike, in the order of a ceremony: all hellos,
-// then the deals, then what follows from them. Pure functions of signed bytes.
+// The steps that every member and every client checks alike, in the order of a ceremony: all
+// hellos, then the deals, then what follows from them. Pure functions of signed bytes.
 
 #pragma once
 
@@ -54,7 +54,8 @@ struct Deals {
 // The dealer who signed this as a deal, whatever it says; or nobody.
 const Member* signer_of_deal(const Proposal& proposal, const Signed& message);
 
-// Whether the receiver's envelope in a member's deal opens with this key, and holds a share that fits.
+// Whether the receiver's envelope in a member's deal opens with this key, and holds a share that
+// fits.
 [[nodiscard]] bool deals_right_share(const Proposal& proposal, const Deal& deal,
                                      frost::Identifier receiver, const dkg::ReceiveKey& key);
 

@@ -1,5 +1,5 @@
-// What waits for an operator, as a file: to be carried to the machine with his key, and back with his
-// word. In the armour `QUORATE CEREMONY`:
+// What waits for an operator, as a file: to be carried to the machine with his key, and back with
+// his word. In the armour `QUORATE CEREMONY`:
 //
 //   u8 version=1 ‖ blob body ‖ list(blob administrator) ‖ blob operator's word
 

@@ -14,8 +14,8 @@ inline bool is_joint(statement::Kind kind) {
          is_root_certificate(kind);
 }
 
-// Fails with `limits` if fewer than a threshold of the members of `root`, together with all members of
-// `followed` that are outside of it, could sign a change.
+// Fails with `limits` if fewer than a threshold of the members of `root`, together with all members
+// of `followed` that are outside of it, could sign a change.
 inline Status check_governs(const ceremony::EpochRecord& followed,
                             const ceremony::EpochRecord& root) {
   std::size_t outsiders = 0;

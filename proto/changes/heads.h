@@ -1,5 +1,6 @@
 // The state that follows from signed entries, whatever their order. A name's *head* is its entries
-// with the highest number. Usually there is one. Of several *rivals*, only what all of them say counts.
+// with the highest number. Usually there is one. Of several *rivals*, only what all of them say
+// counts.
 
 #pragma once
 

@@ -39,8 +39,8 @@ inline constexpr std::size_t max_drafts_size = std::size_t{16} << 20;
 Result<std::string> format_drafts(Entries drafts);
 Result<Entries> parse_drafts(std::string_view text);
 
-// A change's *bucket* is the first byte of its id. Nodes are compared by the hashes of their buckets
-// that are not empty, so a client fetches only those that differ.
+// A change's *bucket* is the first byte of its id. Nodes are compared by the hashes of their
+// buckets that are not empty, so a client fetches only those that differ.
 //
 //   list(u8 bucket ‖ raw32 hash)
 using BucketHashes = std::map<std::uint8_t, Hash>;

@@ -12,9 +12,9 @@
 
 namespace quorate::encoding {
 
-// Reads the layout of docs/protocol/README.md, "One encoding". Cannot look past its field, knows every
-// limit before it reads, and finish() refuses trailing bytes. Views point into the bytes that the
-// Reader was made from; the caller keeps those alive.
+// Reads the layout of docs/protocol/README.md, "One encoding". Cannot look past its field, knows
+// every limit before it reads, and finish() refuses trailing bytes. Views point into the bytes that
+// the Reader was made from; the caller keeps those alive.
 //
 // Errors: `malformed` where the bytes end early or have a form no Writer makes, `too_large` where
 // a length or count exceeds the limit given by the caller. The message names the field.
@@ -72,9 +72,9 @@ inline constexpr std::string_view name_rule = "1 to 63 of a-z, 0-9 and -, not be
 // The same, with the dots and underscores that accounts have: people and their clients.
 bool is_person_name(std::string_view text);
 
-// Writes the layout of docs/protocol/README.md, "One encoding": integers big-endian, fixed sizes, counted
-// lists; one encoding for each value by construction. The caller keeps the limits: exceeding one
-// here is a mistake of ours (QUORATE_INVARIANT), never something a peer can cause.
+// Writes the layout of docs/protocol/README.md, "One encoding": integers big-endian, fixed sizes,
+// counted lists; one encoding for each value by construction. The caller keeps the limits:
+// exceeding one here is a mistake of ours (QUORATE_INVARIANT), never something a peer can cause.
 
 class Writer {
  public:

@@ -13,7 +13,8 @@ enum class Protocol {
   v3,  // `quorate/3`: each side names its features, and both have the two below
 };
 
-// A node with this keeps promise 10 of SECURITY.md: it has the hand-over, and only signed lists bind it.
+// A node with this keeps promise 10 of SECURITY.md: it has the hand-over, and only signed lists
+// bind it.
 inline constexpr std::string_view revocation_feature = "revocation";
 inline constexpr std::string_view batches_feature = "batches";
 // A node with this can be a member of an RSA root for OpenPGP.
@@ -34,9 +35,11 @@ inline constexpr std::string_view brief_feature = "brief";
 inline constexpr std::string_view packed_feature = "packed";
 // `replicas` in the health of a description. The node sends them to a client that names this too.
 inline constexpr std::string_view replicas_feature = "replicas";
-// The node looks up a token's subject, address and account on the revocation list, beside its bearer's name.
+// The node looks up a token's subject, address and account on the revocation list, beside its
+// bearer's name.
 inline constexpr std::string_view addresses_feature = "addresses";
-// A principal may have an address in lower case. A client that names this too gets more of `details`.
+// A principal may have an address in lower case. A client that names this too gets more of
+// `details`.
 inline constexpr std::string_view accounts_feature = "accounts";
 // The ask `trial`.
 inline constexpr std::string_view trials_feature = "trials";
@@ -54,10 +57,11 @@ inline constexpr std::string_view softhsm_feature = "softhsm";
 
 namespace quorate::reasons {
 
-// Refusals that share a code, and that a client must tell apart. Released nodes say no more than the
-// code and the reason, and a new code would change what ledgers and scripts see. So these phrases are
-// part of the protocol: a node builds the reason from one, a client looks for the same, and none may
-// ever change (docs/protocol/wire.md). No other words of a reason may decide what a client does.
+// Refusals that share a code, and that a client must tell apart. Released nodes say no more than
+// the code and the reason, and a new code would change what ledgers and scripts see. So these
+// phrases are part of the protocol: a node builds the reason from one, a client looks for the same,
+// and none may ever change (docs/protocol/wire.md). No other words of a reason may decide what a
+// client does.
 
 inline constexpr const char* unknown_client = "this node does not know this client";  // 23, 300
 inline constexpr const char* statement_too_large = "a statement of this kind has at most ";  // 101

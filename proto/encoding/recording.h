@@ -1,6 +1,6 @@
 // The file of a recording: what went into one core, entry by entry, so that it can be run again
-// (docs/contributing/recordings.md). What the bodies hold is the recorded side's own: client/signing,
-// node/core.
+// (docs/contributing/recordings.md). What the bodies hold is the recorded side's own:
+// client/signing, node/core.
 //
 //   file    "QREC" ‖ u8 version ‖ u8 core ‖ entry ‖ entry ‖ ...
 //   entry   u32 length of what follows ‖ u8 kind ‖ u64 time_ms ‖ body ‖ check (8)

@@ -1,6 +1,7 @@
 #include "proto/encoding/sha256.h"
 
-// EVP allocates and looks a provider up for each hash, which takes longer than hashing a hundred bytes.
+// EVP allocates and looks a provider up for each hash, which takes longer than hashing a hundred
+// bytes.
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include <openssl/sha.h>
 

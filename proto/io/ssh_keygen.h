@@ -45,8 +45,8 @@ class SshKeygen {
   SshKeygen& operator=(const SshKeygen&) = delete;
   ~SshKeygen();
 
-  // Becomes readable when the tool has signed or ended, so that an event loop can wait for that. The
-  // caller neither reads nor closes it.
+  // Becomes readable when the tool has signed or ended, so that an event loop can wait for that.
+  // The caller neither reads nor closes it.
   int output() const { return out_.number(); }
 
   // Waits for the end. The signature was parsed strictly and verified, under its own key, over the
@@ -66,8 +66,8 @@ class SshKeygen {
 // start() and wait() in one.
 Result<ssh::Sshsig> sign_with_ssh_keygen(ToSign to_sign);
 
-// A signature for each of the messages, by one run of the tool: it asks for a passphrase once, and a
-// FIDO key for a touch each time. Fails as start() and wait() do, for all of them.
+// A signature for each of the messages, by one run of the tool: it asks for a passphrase once, and
+// a FIDO key for a touch each time. Fails as start() and wait() do, for all of them.
 Result<std::vector<ssh::Sshsig>> sign_each_with_ssh_keygen(const std::string& name_space,
                                                            const std::filesystem::path& key,
                                                            const std::vector<Bytes>& messages,

@@ -1,5 +1,5 @@
-// Shows a node or a gateway over HTTP: its status page at `/`, and its metrics at `/metrics`. Nothing
-// can be asked for here. Who looks often is shown what was seen a moment ago: whoever is
+// Shows a node or a gateway over HTTP: its status page at `/`, and its metrics at `/metrics`.
+// Nothing can be asked for here. Who looks often is shown what was seen a moment ago: whoever is
 // behind it has other work to do.
 //
 //   Endpoint endpoint(look);

@@ -1,6 +1,7 @@
-// How Quorate speaks TLS: 1.3 only, ALPN `quorate/2` or `/1`, X25519, Ed25519, no resumption, no tickets,
-// no early data, no server name; both sides present one self-signed certificate. docs/protocol/wire.md,
-// "Channel". One Context serves all connections of one side of a process; Stream uses it.
+// How Quorate speaks TLS: 1.3 only, ALPN `quorate/2` or `/1`, X25519, Ed25519, no resumption, no
+// tickets, no early data, no server name; both sides present one self-signed certificate.
+// docs/protocol/wire.md, "Channel". One Context serves all connections of one side of a process;
+// Stream uses it.
 //
 // There is no CA and no host name to check: OpenSSL's verification is replaced as a whole, so that
 // not one extension of a stranger's certificate is parsed for a decision. What replaces it is the

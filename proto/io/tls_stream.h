@@ -1,5 +1,5 @@
-// One TLS connection that carries frames; node and client use the same class. docs/protocol/wire.md,
-// "Channel".
+// One TLS connection that carries frames; node and client use the same class.
+// docs/protocol/wire.md, "Channel".
 //
 //   auto stream = Stream::make(std::move(connected_socket), context, deadlines, check);
 //   stream->handshake([=](Status done) { ... });              // once, first
@@ -59,9 +59,10 @@ class TlsStream : public std::enable_shared_from_this<TlsStream> {
 
   void handshake(std::function<void(Status)> done);
   void read_frame(std::function<void(Result<Bytes>)> done);
-  // Frames that are queued in one turn of the io_context leave together, in one TLS record where they fit.
-  // `written` says that the frame has been handed to the operating system; it is dropped uncalled
-  // when the connection ends before. Refuses what no frame holds: `malformed`, `too_large`.
+  // Frames that are queued in one turn of the io_context leave together, in one TLS record where
+  // they fit. `written` says that the frame has been handed to the operating system; it is dropped
+  // uncalled when the connection ends before. Refuses what no frame holds: `malformed`,
+  // `too_large`.
   Status write_frame(ByteView message, std::function<void()> written = {});
   // From now on a longer incoming message is `too_large`, at the latest when that much of it came.
   void limit_frames(std::size_t longest) { longest_message_ = longest; }
@@ -123,7 +124,8 @@ class TlsStream : public std::enable_shared_from_this<TlsStream> {
   boost::asio::steady_timer reading_;  // the deadline of the handshake, then of incoming frames
   boost::asio::steady_timer writing_;  // of outgoing frames, then of the goodbye
   boost::asio::steady_timer idle_;
-  // Setting a timer costs a system call. So these two are only noted, and looked at when theirs ends.
+  // Setting a timer costs a system call. So these two are only noted, and looked at when theirs
+  // ends.
   Clock::time_point last_frame_;
   Clock::time_point write_began_;
   bool is_writing_watched_ = false;

@@ -9,8 +9,8 @@
 namespace quorate::ledger {
 namespace {
 
-// Not with encoding::Reader and Writer: this runs several times for each record of a pull, a pack is
-// cut and used again, and a stretch of a file may well end in the middle of an item.
+// Not with encoding::Reader and Writer: this runs several times for each record of a pull, a pack
+// is cut and used again, and a stretch of a file may well end in the middle of an item.
 constexpr std::size_t length_size = 4;
 
 template <typename Item>

@@ -1,6 +1,6 @@
-// Leaves or texts, one behind the other in one buffer. So they travel in a packed answer to `history`
-// (docs/protocol/wire.md, "Packed histories") and stand in an auditor's files, and so a node
-// stores the texts of a leaf. Many pass from one place to the next without an object for each.
+// Leaves or texts, one behind the other in one buffer. So they travel in a packed answer to
+// `history` (docs/protocol/wire.md, "Packed histories") and stand in an auditor's files, and so a
+// node stores the texts of a leaf. Many pass from one place to the next without an object for each.
 //
 //   leaves   u32 length ‖ leaf, for each
 //   texts    raw16 salt ‖ u32 length ‖ text, for each

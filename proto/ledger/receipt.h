@@ -93,7 +93,8 @@ Result<Verdict> check(const SignedVerdict& verdict, const ReceiptContext& expect
                       Receipts receipts);
 
 // A receipt proves all that the signature does. So whoever keeps an approval to itself may skip the
-// signature, which a brief answer does not even have. Whoever hands it on may not: others look at it.
+// signature, which a brief answer does not even have. Whoever hands it on may not: others look at
+// it.
 enum class Use { handed_on, kept };
 
 struct OpenedVerdict {

@@ -9,8 +9,8 @@ namespace quorate::ledger {
 // What a verdict's decision implies for its other fields. It is checked before a record is written,
 // and after one is read.
 
-// Older auditors call every kind above 7 forged. So in bytes such a verdict is one of a file, with its
-// kind in the top byte of `revocation`, which no list's number reaches.
+// Older auditors call every kind above 7 forged. So in bytes such a verdict is one of a file, with
+// its kind in the top byte of `revocation`, which no list's number reaches.
 inline constexpr std::uint8_t last_plain_kind = 7;
 inline constexpr std::uint8_t file_kind = 3;
 inline constexpr unsigned kind_shift = 56;

@@ -2,7 +2,8 @@
 // docs/protocol/ledger.md.
 //
 //   record  u8 version=1 ‖ u8 type ‖ raw32 node ‖ u64 time ‖ body
-//   leaf    raw16 salt ‖ record        the salt is drawn for this leaf alone (merkle_tree.h hashes it)
+//   leaf    raw16 salt ‖ record        the salt is drawn for this leaf alone (merkle_tree.h hashes
+//                                      it)
 //
 // The record of a verdict is also what the node signs (receipt.h), so that the verdict a
 // client holds and the one in the ledger cannot differ.
@@ -37,8 +38,8 @@ struct SeenEvidence {
   friend bool operator==(const SeenEvidence&, const SeenEvidence&) = default;
 };
 
-// Older auditors refuse types above 3. So ACME's evidence, type 5 of proto/statement, stands as a token
-// does. Its data is hashed as it is, and begins with 00, which no token does.
+// Older auditors refuse types above 3. So ACME's evidence, type 5 of proto/statement, stands as a
+// token does. Its data is hashed as it is, and begins with 00, which no token does.
 constexpr std::uint8_t type_in_verdict(std::uint8_t type) { return type == 5 ? 3 : type; }
 // The type that the evidence had in the request. `data` is what stood behind the salted hash.
 constexpr std::uint8_t type_in_request(std::uint8_t type, ByteView data) {

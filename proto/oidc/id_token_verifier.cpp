@@ -7,8 +7,8 @@
 namespace quorate::oidc {
 namespace {
 
-// Entra dates `iat` and `nbf` alike back by so much, for clocks that are behind. Whoever asks gets a
-// fresh token that looks five minutes old.
+// Entra dates `iat` and `nbf` alike back by so much, for clocks that are behind. Whoever asks gets
+// a fresh token that looks five minutes old.
 constexpr std::uint64_t dated_back_s = 300;
 
 // What the policy's writer has to know when a job asks whose issuer was set up for people.

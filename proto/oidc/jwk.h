@@ -1,4 +1,5 @@
-// A public key that came as a JWK (RFC 7517, RFC 7518 section 6, RFC 8037), and its thumbprint (RFC 7638).
+// A public key that came as a JWK (RFC 7517, RFC 7518 section 6, RFC 8037), and its thumbprint (RFC
+// 7638).
 
 #pragma once
 
@@ -26,11 +27,12 @@ class PublicKey {
   // What this key may sign with. A JWS only chooses among these.
   const std::set<Algorithm>& algorithms() const { return algorithms_; }
 
-  // The text that RFC 7638 hashes: only the members that make the key, so that `kid` or `alg` change
-  // nothing. A key has one such text.
+  // The text that RFC 7638 hashes: only the members that make the key, so that `kid` or `alg`
+  // change nothing. A key has one such text.
   const std::string& text() const { return text_; }
   std::string thumbprint() const;
-  // The same key as SSH writes it. ssh::PublicKey::parse() may refuse its RSA exponent as too large.
+  // The same key as SSH writes it. ssh::PublicKey::parse() may refuse its RSA exponent as too
+  // large.
   const Bytes& ssh_blob() const { return ssh_blob_; }
 
   // `signature_invalid` if the algorithm is not the key's, or the signature does not verify.
@@ -53,9 +55,10 @@ std::string thumbprint_of(std::string_view jwk);
 
 inline constexpr std::size_t key_file_limit = std::size_t{64} * 1024;
 
-// Takes a JWK, or PEM in the forms of PKCS#8, PKCS#1, SEC 1 and SubjectPublicKeyInfo, of a public or a
-// private key. Returns the public key's text as jwk_of() writes it. It never asks for a passphrase.
-// `malformed`, `too_large` and `key_not_allowed` say what to give instead, and repeat nothing of the file.
+// Takes a JWK, or PEM in the forms of PKCS#8, PKCS#1, SEC 1 and SubjectPublicKeyInfo, of a public
+// or a private key. Returns the public key's text as jwk_of() writes it. It never asks for a
+// passphrase. `malformed`, `too_large` and `key_not_allowed` say what to give instead, and repeat
+// nothing of the file.
 Result<std::string> jwk_in_file(ByteView file);
 
 }  // namespace quorate::jose

@@ -39,8 +39,9 @@ struct Jws : Compact {
   // `malformed`: as split(); the header is no strict JSON object, lacks `alg`, has `crit` or
   // `b64`, or one of the members above is of another type.
   static Result<Jws> parse(std::string_view compact);
-  // The same for a JSON object with `protected`, `payload` and `signature`, which has neither `header`
-  // nor `signatures`. `text` is then these three as they were sent, with dots between them.
+  // The same for a JSON object with `protected`, `payload` and `signature`, which has neither
+  // `header` nor `signatures`. `text` is then these three as they were sent, with dots between
+  // them.
   static Result<Jws> parse_flattened(std::string_view object);
 };
 
@@ -57,7 +58,8 @@ enum class Algorithm { rs256, rs384, rs512, ps256, ps384, ps512, es256, es384, e
 std::string_view name(Algorithm algorithm);
 std::optional<Algorithm> algorithm_of(std::string_view name);
 
-// JSON as keys and signed messages carry it, read so that no two readers could see two things in it:
+// JSON as keys and signed messages carry it, read so that no two readers could see two things in
+// it:
 // an object, UTF-8, every member once at any depth, nothing before or after.
 
 inline constexpr std::size_t json_depth_limit = 8;     // objects and arrays within each other

@@ -80,8 +80,9 @@ struct Returned {
 // characters in one of them.
 Result<Returned> parse_return(std::string_view query);
 
-// The code, once the caller has compared the state. `names_itself` is that of oidc::Endpoints. Fails
-// with `token_issuer` if the answer is another provider's, and with `token_invalid` if it is an error.
+// The code, once the caller has compared the state. `names_itself` is that of oidc::Endpoints.
+// Fails with `token_issuer` if the answer is another provider's, and with `token_invalid` if it is
+// an error.
 Result<std::string> code_of(const Returned& returned, const std::string& issuer, bool names_itself);
 
 // For parse_return(), of an address that a person copied from the browser.
@@ -107,8 +108,8 @@ Result<std::string> id_token_of(unsigned status, std::string_view body);
 //   show the grant's page and user code
 //   every `interval_s`: send poll_form(…) to the token endpoint, and read_poll(…)
 //
-// The RFC has no nonce. We send one, and the caller must check that the token has it: nodes refuse a
-// token that is not bound to its request, since any node that saw it could use it for another.
+// The RFC has no nonce. We send one, and the caller must check that the token has it: nodes refuse
+// a token that is not bound to its request, since any node that saw it could use it for another.
 
 struct DeviceGrant {
   std::string device_code;
@@ -126,8 +127,8 @@ Result<DeviceGrant> parse_device_grant(unsigned status, std::string_view body);
 std::string poll_form(const Client& client, const AuthorizationFlow& flow,
                       const DeviceGrant& grant);
 
-// The ID token, or none while the person has not answered. Raises `grant.interval_s` if the provider
-// asks for that. `provider_unavailable` if the person said no, or the code has expired.
+// The ID token, or none while the person has not answered. Raises `grant.interval_s` if the
+// provider asks for that. `provider_unavailable` if the person said no, or the code has expired.
 Result<std::optional<std::string>> read_poll(unsigned status, std::string_view body,
                                              DeviceGrant& grant);
 

@@ -164,7 +164,8 @@ class GatewayPolicyWriter {
     if (new_issuer == NewIssuer::refuse)
       return fail(Code::usage, "the policy does not know the provider " + request_.issuer_url +
                                    "; if it is yours, add --new-issuer");
-    // Logins at a terminal use that name, so that they can be turned on later for the same provider.
+    // Logins at a terminal use that name, so that they can be turned on later for the same
+    // provider.
     issuer_ = others_.contains("issuer login") ? name_ : "login";
     if (others_.contains("issuer " + issuer_))
       return fail(Code::usage, "the policy has another issuer " + issuer_ + " already");

@@ -1,5 +1,5 @@
-// A gateway's card, and the sections of the nodes' policy that admitting it adds. The card's file has a
-// server's card, and then the armour "QUORATE GATEWAY" with
+// A gateway's card, and the sections of the nodes' policy that admitting it adds. The card's file
+// has a server's card, and then the armour "QUORATE GATEWAY" with
 //
 //   u8 1 ‖ text first_quorum ‖ text group ‖ text issuer_url ‖ text client_id ‖
 //   list(text claim) ‖ list(text email domain) ‖ list(text site)
@@ -45,7 +45,8 @@ std::string gateway_check_code(const GatewayCard& card);
 std::string resource_of(const attestation::Site& site);
 std::string action_of(const attestation::Site& site);
 
-// The group of those who log in. Its name follows from the claims, so that a profile shows which count.
+// The group of those who log in. Its name follows from the claims, so that a profile shows which
+// count.
 std::string visitors_group(const std::string& gateway, const GatewayRequest& request);
 
 enum class NewIssuer { refuse, add };
@@ -55,8 +56,8 @@ struct GatewaySections {
   std::set<std::string> obsolete;  // titles of sections that only an earlier card asked for
   std::string explanation;         // for the operator: whole lines
 };
-// `policy`: all that the node has. Fails with `usage` if the card claims a name, an audience or an OAuth
-// client that anything else has, or names a group or provider that the policy lacks.
+// `policy`: all that the node has. Fails with `usage` if the card claims a name, an audience or an
+// OAuth client that anything else has, or names a group or provider that the policy lacks.
 Result<GatewaySections> gateway_sections(const GatewayCard& card, const std::string& quorum,
                                          std::string_view policy, NewIssuer new_issuer);
 

@@ -29,8 +29,8 @@ struct LoginSettings {
   std::vector<std::string> system_accounts = {};
 };
 
-// An issuer, a group and a profile, each called `login`. The group has no members by name, so people
-// who were admitted by card never have to name a profile because of it. Fails with `usage`.
+// An issuer, a group and a profile, each called `login`. The group has no members by name, so
+// people who were admitted by card never have to name a profile because of it. Fails with `usage`.
 Result<std::string> login_text(const LoginSettings& login);
 // The section [[issuer]] alone, without its offer of logins.
 Result<std::string> issuer_section(const std::string& name, const LoginSettings& login);

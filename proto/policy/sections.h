@@ -28,7 +28,8 @@ std::vector<SectionText> agreed_sections(const changes::Head& head);
 // The text of the head's only entry. Of rivals, their agreed sections.
 std::string policy_of(const changes::Head& head);
 
-// `policy` with the sections of `added`, each in the place of one with the same title, or at the end.
+// `policy` with the sections of `added`, each in the place of one with the same title, or at the
+// end.
 std::string with_sections(std::string policy, std::string_view added);
 std::string without_sections(std::string_view policy, const std::set<std::string>& titles);
 

@@ -27,8 +27,8 @@ struct AptRelease {
 // `malformed`, `too_large`.
 Result<AptRelease> parse_apt(std::string_view text);
 
-// Without blanks and tabs at the ends of lines. OpenPGP leaves those out of a clear-signed text, but
-// not out of a file with a detached signature: only such a text has one signature for both.
+// Without blanks and tabs at the ends of lines. OpenPGP leaves those out of a clear-signed text,
+// but not out of a file with a detached signature: only such a text has one signature for both.
 std::string without_trailing_blanks(std::string_view text);
 
 }  // namespace quorate::release

@@ -8,7 +8,8 @@ namespace quorate::release {
 
 namespace {
 
-// Of valid UTF-8 that ends in a line feed. Joiners pass: emoji have them, and no policy reads a message.
+// Of valid UTF-8 that ends in a line feed. Joiners pass: emoji have them, and no policy reads a
+// message.
 bool has_hidden_character(ByteView text) {
   for (std::size_t i = 0; i < text.size(); ++i) {
     const std::uint8_t c = text[i];

@@ -1,8 +1,8 @@
 // What the readers of line-based formats share.
 //
-// Each reader takes what the format's own tools write, and says whether that is also *narrow*: in the
-// form that every release of Quorate reads. Statements keep the two apart by their kind, so what is
-// narrow must never change.
+// Each reader takes what the format's own tools write, and says whether that is also *narrow*: in
+// the form that every release of Quorate reads. Statements keep the two apart by their kind, so
+// what is narrow must never change.
 
 #pragma once
 
@@ -16,8 +16,8 @@
 
 namespace quorate::release {
 
-// Of a text that is signed, without their ends, LF or CR LF; the last may have none. `malformed` unless
-// there is nothing in them but printable UTF-8 and tabs.
+// Of a text that is signed, without their ends, LF or CR LF; the last may have none. `malformed`
+// unless there is nothing in them but printable UTF-8 and tabs.
 Result<std::vector<std::string_view>> printable_lines(std::string_view text);
 // Printable ASCII, in lines that are not empty and end in LF.
 bool is_narrow_text(std::string_view text);

@@ -1,5 +1,5 @@
-// minisign's files, which Tauri's updater reads in base64. A signature is two: one over the file's hash,
-// and one over that signature and a comment. Errors are `malformed`.
+// minisign's files, which Tauri's updater reads in base64. A signature is two: one over the file's
+// hash, and one over that signature and a comment. Errors are `malformed`.
 
 #pragma once
 

@@ -1,4 +1,5 @@
-// A store path as Nix's binary caches sign it, and the .narinfo that describes it. Errors are `malformed`.
+// A store path as Nix's binary caches sign it, and the .narinfo that describes it. Errors are
+// `malformed`.
 
 #pragma once
 

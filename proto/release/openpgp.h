@@ -14,9 +14,9 @@
 
 namespace quorate::openpgp {
 
-// OpenPGP's packets (RFC 9580 section 4), and that of an Ed25519 or RSA key of version 4, which is what
-// gpg, apt and rpm read. Not by librnp: it signs only with keys that it holds, and every node must build the
-// same bytes. Errors are `malformed`.
+// OpenPGP's packets (RFC 9580 section 4), and that of an Ed25519 or RSA key of version 4, which is
+// what gpg, apt and rpm read. Not by librnp: it signs only with keys that it holds, and every node
+// must build the same bytes. Errors are `malformed`.
 
 enum class Tag : std::uint8_t { signature = 2, key = 6, user_id = 13, subkey = 14, photo = 17 };
 
@@ -135,7 +135,8 @@ Result<Packets> read_packets(std::string_view label, std::string_view file);
 // packets are Release.gpg. The root's signature is the last, and the others have its hash.
 std::string clear_signed(std::string_view text, const Packets& signatures);
 
-// A detached signature, a clear-signed text, or a text with its signature behind it, as git has tags.
+// A detached signature, a clear-signed text, or a text with its signature behind it, as git has
+// tags.
 struct SignedFile {
   std::optional<std::string> text;
   Packets signatures;

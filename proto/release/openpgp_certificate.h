@@ -1,5 +1,6 @@
 // What a root says of itself in OpenPGP: its key, revocations, user ids, and every self-signature
-// that it ever made. None is dropped: sqv refuses documents that are older than the oldest it finds.
+// that it ever made. None is dropped: sqv refuses documents that are older than the oldest it
+// finds.
 
 #pragma once
 
@@ -18,8 +19,8 @@ inline constexpr std::size_t certificate_limit =
 enum class Revoked : std::uint8_t { no = 0, superseded = 1, compromised = 2, retired = 3 };
 std::string_view name(Revoked reason);
 
-// Times are unix seconds. A revocation has neither `expires` nor a user id. Any other without a user id
-// is a direct-key signature, where some tools keep the key's end.
+// Times are unix seconds. A revocation has neither `expires` nor a user id. Any other without a
+// user id is a direct-key signature, where some tools keep the key's end.
 struct SelfSignature {
   std::uint64_t time = 0;
   Revoked revoked = Revoked::no;
@@ -59,8 +60,8 @@ struct Certificate {
 // `malformed`, `too_large` or `signature_invalid`.
 Result<Certificate> verify_certificate(ByteView bytes, const ssh::PublicKey& root);
 
-// A root's entry in a keyring, as its users have it: for an imported key with all that gpg gave it, which
-// is passed on and not verified.
+// A root's entry in a keyring, as its users have it: for an imported key with all that gpg gave it,
+// which is passed on and not verified.
 
 class KeyringEntry {
  public:
@@ -74,8 +75,8 @@ class KeyringEntry {
   std::string user_id() const;  // the first; empty: nobody can use the key yet
   // Those that are not revoked. The one that tools take as primary comes first.
   std::vector<std::string> live_user_ids() const;
-  // Tools differ in where they look, so this is the earliest end among the live user ids, the primary
-  // key and the subkey; 0: never. For warnings.
+  // Tools differ in where they look, so this is the earliest end among the live user ids, the
+  // primary key and the subkey; 0: never. For warnings.
   std::uint64_t expires() const;
   bool has_direct_end() const;  // in a direct-key signature
   bool has_photo_end() const;   // gpg takes that of a photo if no user id has one

@@ -1,5 +1,5 @@
-// An rpm package of format 4 or 6: lead, signatures, header, payload. The header is what is signed; it has
-// the payload's hash. Errors are `malformed` and `too_large`.
+// An rpm package of format 4 or 6: lead, signatures, header, payload. The header is what is signed;
+// it has the payload's hash. Errors are `malformed` and `too_large`.
 
 #pragma once
 
@@ -32,8 +32,8 @@ struct RpmPackage {
 bool is_rpm(ByteView file);
 Result<RpmPackage> split_rpm(ByteView file);
 
-// All that stands before the header, with this packet in the place of all OpenPGP signatures. It stands
-// there twice: where rpm 4 looks, and where rpm 6 does.
+// All that stands before the header, with this packet in the place of all OpenPGP signatures. It
+// stands there twice: where rpm 4 looks, and where rpm 6 does.
 Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet);
 
 // repomd.xml, the index of an rpm repository, which dnf checks with `repo_gpgcheck=1`.

@@ -1,5 +1,5 @@
-// The one rule for the names under which a requester can be revoked. A node applies it to a request,
-// and a client to the evidence in a ledger.
+// The one rule for the names under which a requester can be revoked. A node applies it to a
+// request, and a client to the evidence in a ledger.
 //
 //   QUORATE_TRY(const Credential credential, read_credential(type, data));
 //   for (const auto& [type, value] : names_of(credential, people).revocable()) ...
@@ -48,8 +48,8 @@ Names names_of(const Credential& credential, const People& people);
 bool is_key(std::string_view name);
 bool is_subject(std::string_view name);  // `ISSUER:SUBJECT`
 
-// For an index, which knows no policy. Under any policy, search_key() of each name but the person is
-// among the credential's search_keys().
+// For an index, which knows no policy. Under any policy, search_key() of each name but the person
+// is among the credential's search_keys().
 std::string search_key(std::string_view name);
 std::set<std::string> search_keys(const Credential& credential);
 

@@ -11,8 +11,8 @@ namespace {
 
 using nlohmann::json;
 
-// The persons and groups, by their list and name. A person names its groups, since a group's members
-// would change with every admission.
+// The persons and groups, by their list and name. A person names its groups, since a group's
+// members would change with every admission.
 using Entries = std::map<std::pair<std::string, std::string>, json>;
 
 Entries take_entries(json& whole) {

@@ -23,9 +23,9 @@ Result<Bytes> from_base64(std::string_view text);
 // "-----BEGIN <label>-----" LF, base64 in lines of 70, LF, "-----END <label>-----" LF.
 // label: "SSH SIGNATURE", "QUORATE REQUEST".
 std::string armour(std::string_view label, ByteView bytes, std::size_t line_length = 70);
-// The one armour with that label in the text, whatever mail, chat and editors made of it: other text
-// around it, any line ends and lengths, blanks, a quoted mail's > in front of its lines. Refuses a
-// second one. At most `limit` bytes inside, at least one.
+// The one armour with that label in the text, whatever mail, chat and editors made of it: other
+// text around it, any line ends and lengths, blanks, a quoted mail's > in front of its lines.
+// Refuses a second one. At most `limit` bytes inside, at least one.
 Result<Bytes> from_armour(std::string_view label, std::string_view text, std::size_t limit);
 // Whether from_armour() would find one, good or bad.
 bool has_armour(std::string_view label, std::string_view text);

@@ -1,4 +1,5 @@
-// DER (X.690 section 10), as far as keys and certificates need it. Whatever it forbids is `malformed`.
+// DER (X.690 section 10), as far as keys and certificates need it. Whatever it forbids is
+// `malformed`.
 
 #pragma once
 

@@ -2,8 +2,8 @@
 // one is read by.
 //
 // One line is "TYPE base64 comment", as ssh-keygen writes it; other lines say nothing. Read over is
-// what programs make of such a file, a byte-order mark, any line end, tabs, several blanks, and what
-// authorized_keys and known_hosts have in front of TYPE: options, or a host's name.
+// what programs make of such a file, a byte-order mark, any line end, tabs, several blanks, and
+// what authorized_keys and known_hosts have in front of TYPE: options, or a host's name.
 //
 // What is something else has a name and a way out in the message: a private key, several keys, the
 // forms of RFC 4716, PEM and PuTTY. No message holds anything of the text.
@@ -33,8 +33,8 @@ constexpr std::size_t key_text_limit = std::size_t{64} * 1024;
 Result<Line> read_key_line(std::string_view text);
 // Fails as read_key_line() and PublicKey::parse().
 Result<PublicKey> read_key(std::string_view text);
-// As read_key(), and where the text is a certificate, the key that it was made for: what a signature
-// by whoever holds both is verified with.
+// As read_key(), and where the text is a certificate, the key that it was made for: what a
+// signature by whoever holds both is verified with.
 Result<PublicKey> read_signing_key(std::string_view text);
 // `malformed` where it is a key, and as ParsedCertificate::parse().
 Result<ParsedCertificate> read_certificate(std::string_view text);

@@ -1,6 +1,6 @@
-// OpenSSH's key revocation list, as sshd reads it from RevokedKeys. docs/protocol/lists-and-bundles.md;
-// OpenSSH's PROTOCOL.krl. Written unsigned; it is signed from outside, by an SSHSIG with the
-// namespace `krl`.
+// OpenSSH's key revocation list, as sshd reads it from RevokedKeys.
+// docs/protocol/lists-and-bundles.md; OpenSSH's PROTOCOL.krl. Written unsigned; it is signed from
+// outside, by an SSHSIG with the namespace `krl`.
 
 #pragma once
 

@@ -106,8 +106,8 @@ Result<std::vector<Option>> read_options(ByteView list) {
   return options;
 }
 
-// A value that is there and empty, or a name with a `=`, comes out otherwise when the certificate is
-// built again, and is refused then.
+// A value that is there and empty, or a name with a `=`, comes out otherwise when the certificate
+// is built again, and is refused then.
 Result<std::vector<std::string>> read_extensions(ByteView list) {
   QUORATE_TRY(const std::vector<Option> options, read_options(list));
   std::vector<std::string> extensions;

@@ -1,4 +1,5 @@
-// OpenSSH certificates. docs/protocol/statements.md, "The bytes that are signed"; OpenSSH's PROTOCOL.certkeys.
+// OpenSSH certificates. docs/protocol/statements.md, "The bytes that are signed"; OpenSSH's
+// PROTOCOL.certkeys.
 //
 //   every node   check(fields, root), policy, then
 //                to_be_signed(fields, root, derived_nonce(…), derived_serial(…)),
@@ -68,8 +69,8 @@ struct CertificateFields {
   friend bool operator==(const CertificateFields&, const CertificateFields&) = default;
 };
 
-// The rules of docs/protocol/statements.md, "Statement", in the order of the codes. Two parts, because a
-// request's own time (1xx) is judged in between.
+// The rules of docs/protocol/statements.md, "Statement", in the order of the codes. Two parts,
+// because a request's own time (1xx) is judged in between.
 //
 // check_form():   malformed, too_large: limits, characters, order, each once, flags without and
 //                 others with a value, source-address a list of CIDR with host bits zero, no
@@ -94,9 +95,9 @@ Result<Bytes> to_be_signed(const CertificateFields& fields, const PublicKey& ca,
 // The finished blob; to_line() of armour.h makes the text of it.
 Bytes certificate(ByteView to_be_signed, ByteView signature_blob);
 
-// The key that the blob is, or that it is a certificate for, as agents and `ssh-keygen -Y sign` give
-// one in place of the key. Nothing else of the certificate is read, and nothing is verified: not its
-// CA, nor its validity. Fails as PublicKey::parse().
+// The key that the blob is, or that it is a certificate for, as agents and `ssh-keygen -Y sign`
+// give one in place of the key. Nothing else of the certificate is read, and nothing is verified:
+// not its CA, nor its validity. Fails as PublicKey::parse().
 Result<PublicKey> plain_key(ByteView blob);
 // Its blob, unchecked.
 Result<Bytes> plain_key_blob(ByteView blob);

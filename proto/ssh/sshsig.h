@@ -61,8 +61,8 @@ Bytes signed_data(std::string_view name_space, MessageHash hash, ByteView digest
 Sshsig file_signature(std::string_view name_space, const ed25519::Point& root,
                       const ed25519::Signature& signature);
 
-// Evidence: all three below in the order of the codes in docs/protocol/statements.md, "Evidence, and the
-// request".
+// Evidence: all three below in the order of the codes in docs/protocol/statements.md, "Evidence,
+// and the request".
 Result<Verification> verify(const Sshsig& sshsig, std::string_view expected_namespace,
                             ByteView message);
 

@@ -39,7 +39,8 @@ Result<Serials> collect(const RevocationContents& contents, ssh::Krl& krl) {
   return serials;
 }
 
-// It has no check_fields(): only a node that holds the revocation list can judge it (node/revocation).
+// It has no check_fields(): only a node that holds the revocation list can judge it
+// (node/revocation).
 struct KrlFormat final : FormatOf<Krl> {
   Result<Body> read(Reader& in, Kind /*kind*/) const override {
     Krl out{};

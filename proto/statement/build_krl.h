@@ -9,8 +9,8 @@
 
 namespace quorate::statement {
 
-// Those of the trust bundle. An Ed25519 root needs none, since its id is its key. The serials of any
-// other root that is not here are left out: they must not keep all other entries from sshd.
+// Those of the trust bundle. An Ed25519 root needs none, since its id is its key. The serials of
+// any other root that is not here are left out: they must not keep all other entries from sshd.
 using RootKeys = std::map<RootId, ssh::PublicKey>;
 
 // Kind 7: the KRL built from the payload of the revocation list that the statement names.

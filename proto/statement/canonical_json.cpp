@@ -76,8 +76,8 @@ Result<element> parse_canonical(simdjson::dom::parser& parser, ByteView text) {
   if (!whole.is_object()) return fail(Code::malformed, "the JSON is not an object");
   CanonicalForm form;
   QUORATE_CHECK(measure(whole, form));
-  // Without escapes, every other way to write the same members in the same order is longer. Writing the
-  // value again costs a gateway more than reading it did.
+  // Without escapes, every other way to write the same members in the same order is longer. Writing
+  // the value again costs a gateway more than reading it did.
   const bool has_escapes = input.find('\\') != input.npos;
   if (!form.has_same_order ||
       (has_escapes ? canonical(tree_of(input)) != input : form.size != input.size())) {

@@ -78,7 +78,8 @@ Bytes encode(std::span<const Entry> entries);
 // Reads only the layout, so that a node can pass on the changes of a newer release. Fails with
 // `malformed` or `too_large`.
 Result<Entries> decode(ByteView payload);
-// Checks the limits, the order, has_known_form() and every value. Fails with `malformed` or `too_large`.
+// Checks the limits, the order, has_known_form() and every value. Fails with `malformed` or
+// `too_large`.
 Status check(std::span<const Entry> entries);
 // Whether the entry has the fields that its type needs, and no others.
 bool has_known_form(const Entry& entry);

@@ -16,8 +16,8 @@
 //   approval_other_request  an approval of another request, or for another root
 //
 // What is left to the policy, which comes after: whether the requester may ask, whether an approval
-// counts (check_approval_time() of request.h; the approver's group; not the requester; not revoked), and
-// FIDO flags beyond the touch.
+// counts (check_approval_time() of request.h; the approver's group; not the requester; not
+// revoked), and FIDO flags beyond the touch.
 
 #pragma once
 
@@ -120,7 +120,8 @@ struct Identity {
 // What an operator believes of a provider's claims.
 struct Naming {
   std::set<std::string> email_domains = {};  // whose addresses it speaks for
-  // Has the address, which needs no `email_verified` within those domains. Empty: a verified `email`.
+  // Has the address, which needs no `email_verified` within those domains. Empty: a verified
+  // `email`.
   std::string trusted_email_claim = {};
   std::string account_claim = {};  // has the account itself; may be empty
 };

@@ -1,5 +1,5 @@
-// Kinds 11 to 17 and 44, by which software is released: docs/protocol/releases.md. What takes a Statement here
-// takes one that parse() made.
+// Kinds 11 to 17 and 44, by which software is released: docs/protocol/releases.md. What takes a
+// Statement here takes one that parse() made.
 
 #pragma once
 
@@ -25,9 +25,10 @@ constexpr bool has_names(Kind kind) {
   return (kind >= Kind::git && kind <= Kind::rpm) || kind == Kind::nix;
 }
 
-// Older nodes read only the narrow form of a release (proto/release/lines.h). Any other body is wide,
-// and has a number of its own in the statement's bytes, so that those nodes say `unknown_kind`: 37 for
-// 11, and so on to 43 for 17; 48 for a self-signature that is not is_plain().
+// Older nodes read only the narrow form of a release (proto/release/lines.h). Any other body is
+// wide, and has a number of its own in the statement's bytes, so that those nodes say
+// `unknown_kind`: 37 for 11, and so on to 43 for 17; 48 for a self-signature that is not
+// is_plain().
 // That is all the difference: a Statement and a verdict have the first number.
 std::uint8_t written_kind(const Statement& statement);
 Kind meant_kind(std::uint8_t written);
@@ -43,12 +44,13 @@ Status check_release_text(Kind kind, ByteView text);
 // Of kinds 11 to 15 and 44.
 openpgp::Draft openpgp_draft(const Statement& statement, const ssh::PublicKey& root);
 
-// What an approving node remembers: from a tag to its object, from a file, a package or a store path to
-// its hash, in hex; a file's name is its release::remembered_name(). Behind a NAR's stands that of all that is signed: references are content, too.
+// What an approving node remembers: from a tag to its object, from a file, a package or a store
+// path to its hash, in hex; a file's name is its release::remembered_name(). Behind a NAR's stands
+// that of all that is signed: references are content, too.
 std::map<std::string, std::string> released_names(const Statement& statement);
 
-// minisign's second signature has a verdict of its own, under this id: to auditors one request with two
-// documents is a fraud.
+// minisign's second signature has a verdict of its own, under this id: to auditors one request with
+// two documents is a fraud.
 RequestId comment_request_id(const RequestId& request, ByteView first);
 
 // The type of `held` under which auditors get the statement of an approved request.

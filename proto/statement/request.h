@@ -68,7 +68,8 @@ struct Request {
 // large it may be. What it accepts, encode() writes again byte for byte.
 Result<Request> decode_request(ByteView request);
 
-// The request is one that decode_request() or add_evidence() made; anything else is our own mistake.
+// The request is one that decode_request() or add_evidence() made; anything else is our own
+// mistake.
 Bytes encode(const Request& request);
 
 // Puts the evidence in its place; one that is there already is not added again. `too_large` beyond

@@ -50,7 +50,8 @@ class Entries {
   std::set<statement::Hash> batches_;  // whose certificates are here
 };
 
-// What a list issued at this time must give an entry that ends then: no list may go beyond ten years.
+// What a list issued at this time must give an entry that ends then: no list may go beyond ten
+// years.
 std::uint64_t until_on_list(std::uint64_t until, std::uint64_t issued);
 
 // Whether it names one certificate, SSH's or X.509's, or one request.

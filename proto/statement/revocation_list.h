@@ -106,8 +106,8 @@ Bytes encode(const Batch& batch);
 Result<Batch> decode_batch(ByteView bytes);
 Hash batch_hash(ByteView bytes);
 
-// On a list a batch is the `person` `X509:BATCH:<root id>:<hash>`, with its latest `until`. Releases
-// that know no batches pass that on.
+// On a list a batch is the `person` `X509:BATCH:<root id>:<hash>`, with its latest `until`.
+// Releases that know no batches pass that on.
 struct BatchName {
   RootId root_id;
   Hash hash;
@@ -128,7 +128,8 @@ bool is_clock_mark(const RevocationEntry& entry);
 // runs with smaller numbers, so that its lists fill up.
 
 struct Limits {
-  // Of entries that one list adds. Each must stand on every later list, so one approval must not fill it.
+  // Of entries that one list adds. Each must stand on every later list, so one approval must not
+  // fill it.
   std::size_t added_bytes = std::size_t{64} * 1024;
   // Of the payload of a list that adds a certificate, and of one that adds anything. The difference
   // is kept for people and keys.

@@ -1,5 +1,5 @@
-// What a person asks a root to sign, as structure and never as a digest: docs/protocol/statements.md,
-// "Statement".
+// What a person asks a root to sign, as structure and never as a digest:
+// docs/protocol/statements.md, "Statement".
 //
 //   statement  u8 version=1 ‖ u8 kind ‖ raw32 root id ‖ str root name ‖ str profile ‖ raw16 nonce
 //              ‖ u64 not_before ‖ u64 not_after ‖ body
@@ -14,8 +14,8 @@
 //                    2xx          the evidence: proto/statement
 //   check_fields()   230, 3xx     what no policy could allow; the node's policy comes after it
 //
-// Everybody else calls decode(): parse(), check_lifetime() and check_fields() in one. kinds.h has the
-// table of all kinds, and names the file that implements each.
+// Everybody else calls decode(): parse(), check_lifetime() and check_fields() in one. kinds.h has
+// the table of all kinds, and names the file that implements each.
 
 #pragma once
 
@@ -84,7 +84,8 @@ enum class Kind : std::uint8_t {
   cosign = 51,  // a container image or an attestation: cosign.h
 };
 
-// The kind whose profiles judge it: 1 for 18, 2 for 19, 9 for 22, 8 for 30 and 32, 21 for 31 and 33, else itself.
+// The kind whose profiles judge it: 1 for 18, 2 for 19, 9 for 22, 8 for 30 and 32, 21 for 31 and
+// 33, else itself.
 constexpr Kind plain_kind(Kind kind) {
   if (kind == Kind::ssh_user_chosen) return Kind::ssh_user;
   if (kind == Kind::crl_with_batches) return Kind::crl;
@@ -97,8 +98,8 @@ constexpr bool has_chosen_serial(Kind kind) {
 }
 constexpr bool is_crl(Kind kind) { return plain_kind(kind) == Kind::crl; }
 
-// Kinds 1, 2, 18 and 19, whose `type` says the same as the kind. In 1 and 2, nonce and serial of the
-// certificate are derived; nobody chooses them.
+// Kinds 1, 2, 18 and 19, whose `type` says the same as the kind. In 1 and 2, nonce and serial of
+// the certificate are derived; nobody chooses them.
 using SshCertificate = ssh::CertificateFields;
 
 // `ssh-keygen -U -s` has fixed both before it asks, and takes a signature over nothing else.
@@ -166,7 +167,8 @@ struct Crl {
   friend bool operator==(const Crl&, const Crl&) = default;
 };
 
-// Kinds 11 to 14 and 44: a Release, a tag, a list of hashes, a package's header, a repomd.xml. Never a hash in its place.
+// Kinds 11 to 14 and 44: a Release, a tag, a list of hashes, a package's header, a repomd.xml.
+// Never a hash in its place.
 struct ReleaseText {
   Bytes text;
 
@@ -232,8 +234,9 @@ Status check_lifetime(const Statement& statement);
 // `field_not_allowed`. For statements that parse() made; `root` is the key that the root id names.
 Status check_fields(const Statement& statement, const ssh::PublicKey& root);
 
-// parse(), check_lifetime(), check_fields() with the Ed25519 key that the root id is; `unknown_root`
-// where it is not one. The kinds of X.509, OpenPGP and cosign, whose root may be RSA, need no key.
+// parse(), check_lifetime(), check_fields() with the Ed25519 key that the root id is;
+// `unknown_root` where it is not one. The kinds of X.509, OpenPGP and cosign, whose root may be
+// RSA, need no key.
 Result<Statement> decode(ByteView statement);
 
 // For statements that parse() or compose() accepted, or that obey the same rules: a text that is
@@ -249,7 +252,8 @@ RequestId request_id(ByteView statement);
 std::uint64_t serial_of(const Statement& statement, const RequestId& id);
 
 // The purpose that a root must have to sign this kind: `ssh-user-ca`, `ssh-host-ca`, `file`,
-// `access`, `bundle`, `revocation`, `apt`, ... Of an OpenPGP certificate there are several: their list, in words.
+// `access`, `bundle`, `revocation`, `apt`, ... Of an OpenPGP certificate there are several: their
+// list, in words.
 std::string_view purpose(Kind kind);
 bool fits_purpose(Kind kind, std::string_view root_purpose);
 // Whether a root of this purpose may have an RSA key and no X.509 terms: OpenPGP and cosign.
@@ -283,8 +287,9 @@ using text::utc;
 //   35                   the chain, behind a label
 //   51                   cosign_message()
 
-// Every kind but 7 and 9, for a statement that parse() accepted and the key that its root id names. Fails
-// as check_fields() does, so that no bytes exist for what must not be signed. `terms`: of the root's epoch record, for kinds 8, 20 and 21.
+// Every kind but 7 and 9, for a statement that parse() accepted and the key that its root id names.
+// Fails as check_fields() does, so that no bytes exist for what must not be signed. `terms`: of the
+// root's epoch record, for kinds 8, 20 and 21.
 Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& root,
                            ByteView terms = {});
 

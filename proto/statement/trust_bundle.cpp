@@ -123,7 +123,8 @@ Status read_revocation(JsonFields& fields, BundleContents& out) {
   return Done{};
 }
 
-// It has no check_fields(): only a node that holds the bundle before can judge one (node/revocation).
+// It has no check_fields(): only a node that holds the bundle before can judge one
+// (node/revocation).
 struct BundleFormat final : PayloadFormat<Bundle, largest_statement> {
   Status check_form(const Statement& statement) const override {
     QUORATE_CHECK(parse_bundle(body(statement).payload));

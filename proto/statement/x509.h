@@ -1,5 +1,5 @@
-// Kinds 8, 9, 20 to 22 and 30 to 33, which a root of purpose `x509-ca` signs: docs/protocol/x509.md. What takes a Statement here takes
-// one that parse() made.
+// Kinds 8, 9, 20 to 22 and 30 to 33, which a root of purpose `x509-ca` signs:
+// docs/protocol/x509.md. What takes a Statement here takes one that parse() made.
 
 #pragma once
 
@@ -31,7 +31,8 @@ Kind kind_for(const x509::IssuingCa& ca);
 
 // Of leaves and issuing CAs; else null.
 const x509::Holder* holder_of(const Statement& statement);
-// For people: `db.corp.example, 10.1.2.3`, `alice`, `Issuing 1 (CA of k8s.corp.example)`. Printable ASCII; empty for other kinds.
+// For people: `db.corp.example, 10.1.2.3`, `alice`, `Issuing 1 (CA of k8s.corp.example)`. Printable
+// ASCII; empty for other kinds.
 std::string certified_names(const Statement& statement);
 // Of a certificate, SSH's or X.509's; else none.
 std::optional<x509::Validity> validity_of(const Statement& statement);
@@ -39,16 +40,18 @@ std::optional<x509::Validity> validity_of(const Statement& statement);
 // Part of check_fields(): what can be said without the root's terms.
 Status check_x509_fields(const Statement& statement);
 
-// Of a leaf, an issuing CA or the root's own certificate. Fails as check_fields() and x509::to_be_signed() do.
+// Of a leaf, an issuing CA or the root's own certificate. Fails as check_fields() and
+// x509::to_be_signed() do.
 Result<Bytes> certificate_to_be_signed(const Statement& statement, const x509::Issuer& issuer);
 
 // Kinds 9 and 22, with the payload of the list that it names. Fails with
-//   field_not_allowed  it names another list, the list was overdue when the statement began, or it is of
-//                      kind 9 and the list needs kind 22
+//   field_not_allowed  it names another list, the list was overdue when the statement began, or it
+//                      is of kind 9 and the list needs kind 22
 //   batch_missing
 Result<Bytes> crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer,
                                ByteView list_payload, const Batches& batches = {});
-// 22 if the list has the clock's mark or a batch of this root, which older nodes would pass over. Else 9.
+// 22 if the list has the clock's mark or a batch of this root, which older nodes would pass over.
+// Else 9.
 Kind crl_kind(const RootId& root_id, const RevocationContents& list);
 // In DER: 200,000 serials of 20 bytes.
 inline constexpr std::size_t largest_crl = std::size_t{10} * 1024 * 1024;
@@ -58,7 +61,8 @@ Status check_fresh(const RevocationContents& list, std::uint64_t now_s);
 Result<x509::CrlFields> crl_of(const RootId& root_id, const RevocationContents& list,
                                const Batches& batches);
 
-// On a revocation list a certificate is an entry of type `person`, which releases that know no X.509 pass on:
+// On a revocation list a certificate is an entry of type `person`, which releases that know no
+// X.509 pass on:
 // `X509:<root id>:<serial>`, both in hex.
 struct RevokedCertificate {
   RootId root_id;

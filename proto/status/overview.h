@@ -1,8 +1,8 @@
 // What a node or a gateway knows of itself and its quorums, as plain data. Whoever has a status
 // page fills this in; page.h shows it to people, metrics.h to Prometheus.
 //
-// Nothing in it is secret: names of nodes, clients, operators, roots and servers, hashes, numbers and
-// stable codes. Only `Waiting` may name people, and no metric has those names.
+// Nothing in it is secret: names of nodes, clients, operators, roots and servers, hashes, numbers
+// and stable codes. Only `Waiting` may name people, and no metric has those names.
 
 #pragma once
 
@@ -267,14 +267,14 @@ struct Overview {
 // Whether the node's own line among the problems says why it is missing.
 bool is_reported_for_node(const Missing& missing, const std::vector<Node>& nodes);
 
-// The worst first. A node that is out of service is one problem, which names the roots that it leaves
-// without a spare node or unable to sign; other roots in one state share a line.
+// The worst first. A node that is out of service is one problem, which names the roots that it
+// leaves without a spare node or unable to sign; other roots in one state share a line.
 std::vector<Problem> problems_of(const Overview& overview);
 // The faults of these nodes alone. What several have alike is one line: `alpha, bravo: ...`.
 std::vector<Problem> problems_of(const std::vector<Node>& nodes);
 
-// What a status begins with where no root has enough usable members. A node whose clock is off is not
-// usable, but signs those requests that its clock still takes for valid.
+// What a status begins with where no root has enough usable members. A node whose clock is off is
+// not usable, but signs those requests that its clock still takes for valid.
 std::string outage_headline(const auto& nodes) {
   for (const auto& node : nodes) {
     for (const wire::HealthFault& fault : node.faults) {
@@ -293,7 +293,8 @@ using text::format_span;
 // ahead or fill up.
 std::vector<wire::HealthFault> faults_of(const wire::Health& reported, std::uint64_t now_s);
 
-// What most of these clocks say; there is at least one. Of two in the middle the one nearer to `own_s`.
+// What most of these clocks say; there is at least one. Of two in the middle the one nearer to
+// `own_s`.
 std::uint64_t median_time(std::vector<std::uint64_t> times_s, std::uint64_t own_s);
 
 // `2 h ahead of`, `5 min behind`; empty where the clocks are as close as requests need them to be.
@@ -307,7 +308,8 @@ std::vector<wire::ReplicaHealth> replicas_of(const wire::Health& reported);
 
 bool is_serving(const wire::ReplicaHealth& replica);
 
-// `serving`, `silent for 3 min`, `waiting for proofs`. `server_s` is the clock of the database's server.
+// `serving`, `silent for 3 min`, `waiting for proofs`. `server_s` is the clock of the database's
+// server.
 std::string format_state(const wire::ReplicaHealth& replica, std::uint64_t server_s);
 
 // `a serving, b silent for 3 min`, each with its release where those differ.

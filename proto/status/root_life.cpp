@@ -233,7 +233,8 @@ class LifecycleChecker {
     if (beyond >= 3) propose_reshare();
   }
 
-  // Only without those that can't sign, and never with a lower threshold: that is for people to weigh.
+  // Only without those that can't sign, and never with a lower threshold: that is for people to
+  // weigh.
   void propose_reshare() {
     NameSet staying;
     NameSet leaving;

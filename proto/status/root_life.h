@@ -1,5 +1,6 @@
-// What nodes say of a root's life, added up: how old its shares are, who holds a refresh up, whether
-// it was turned off, and what somebody should do. A node adds up its own word, a client everybody's.
+// What nodes say of a root's life, added up: how old its shares are, who holds a refresh up,
+// whether it was turned off, and what somebody should do. A node adds up its own word, a client
+// everybody's.
 
 #pragma once
 
@@ -34,8 +35,8 @@ struct Holder {
   bool is_asked = true;  // else nobody knows whether it is away
 };
 
-// `holders`: every member, and whoever else has the root. Ages and intervals are the members' median,
-// so that one node can't hide that shares are old.
+// `holders`: every member, and whoever else has the root. Ages and intervals are the members'
+// median, so that one node can't hide that shares are old.
 Lifecycle life_of(const ceremony::EpochRecord& record, bool is_imported,
                   const std::vector<Holder>& holders, std::uint64_t now_s);
 // As one node sees it. `self.record` is there.

@@ -183,8 +183,8 @@ bool has_card(std::string_view label, std::string_view text) {
   return squeezed(text).find(marker("BEGIN", label)) != std::string::npos;
 }
 
-// The bytes inside: at least one, and at most `limit`. Fails with `too_large`, and with `malformed`,
-// also if the text has two cards that differ.
+// The bytes inside: at least one, and at most `limit`. Fails with `too_large`, and with
+// `malformed`, also if the text has two cards that differ.
 Result<Bytes> card_bytes(std::string_view label, std::string_view text, std::size_t limit) {
   const std::string all = squeezed(text);
   const std::string begin = marker("BEGIN", label);

@@ -51,9 +51,9 @@ Status check_card(const PersonCard& card);
 
 // A sentence for people, and the armour "QUORATE CARD". The card must pass check_card().
 std::string format_card(const PersonCard& card);
-// Reads the armour as chat, mail and editors leave it, and nothing around it. Fails with `malformed`,
-// `too_large` or `key_not_allowed`; a node's card and an SSH key are named as such. The caller adds
-// the file's name.
+// Reads the armour as chat, mail and editors leave it, and nothing around it. Fails with
+// `malformed`, `too_large` or `key_not_allowed`; a node's card and an SSH key are named as such.
+// The caller adds the file's name.
 Result<PersonCard> parse_person_card(std::string_view text);
 
 // "3f2a-91c0-77de-0b41-c5e8": 80 bits of a hash over all fields. It is not in the card's text, so
@@ -65,8 +65,8 @@ std::string check_code(const encoding::Hash& hash);
 // A node's own word on who it is and where it is reached, signed by its identity under the label
 // "node-card". Others can pass it on, but can't change it.
 //
-// Anybody can make a key and sign a card with any name. A client takes a card only from its user, or
-// if the card's identity stands in an epoch record that it has proven.
+// Anybody can make a key and sign a card with any name. A client takes a card only from its user,
+// or if the card's identity stands in an epoch record that it has proven.
 
 inline constexpr std::string_view node_card_label = "node-card";
 inline constexpr std::size_t node_card_body_limit = 1024;
@@ -101,8 +101,9 @@ struct SignedNodeCard {
 // The file: a `[[node]]` entry that can be appended to roster.toml, and the signed card in comments
 // below it. Fails as verify_card().
 Result<std::string> format_card(const encoding::Signed& signed_card);
-// Reads that file as chat, mail and editors leave it. Fails as verify_card(), and with `malformed` if the entry
-// was edited so that it differs from what the node signed. The caller adds the file's name.
+// Reads that file as chat, mail and editors leave it. Fails as verify_card(), and with `malformed`
+// if the entry was edited so that it differs from what the node signed. The caller adds the file's
+// name.
 Result<SignedNodeCard> parse_node_card(std::string_view text);
 // Whether the text has a node's card, good or bad.
 bool is_node_card(std::string_view text);

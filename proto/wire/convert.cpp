@@ -24,8 +24,8 @@ Result<ceremony::Id> ceremony_id(const std::string& bytes) {
   return read_array<32>(bytes, "a ceremony's id has 32 bytes");
 }
 
-// A replica that can't use its database describes itself by a fault alone. Without that, it would seem
-// to be well and to have lost its roots.
+// A replica that can't use its database describes itself by a fault alone. Without that, it would
+// seem to be well and to have lost its roots.
 void refuse_without_ledger(v1::Answer& answer) {
   const v1::Fault* const fault = fault_in_place_of_ledger(answer.description());
   if (fault == nullptr) return;

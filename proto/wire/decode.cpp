@@ -165,7 +165,8 @@ Status Walk::through_value(const FieldDescriptor& field) {
 constexpr std::size_t spare_fields = 16;
 constexpr std::size_t spare_bytes = 1024;
 
-// As check_shape() counts them. It recurses as deep as the schema, in which no message holds itself.
+// As check_shape() counts them. It recurses as deep as the schema, in which no message holds
+// itself.
 std::size_t count_fields(const google::protobuf::Message& message) {  // NOLINT(misc-no-recursion)
   using google::protobuf::FieldDescriptor;
   const google::protobuf::Reflection& mirror = *message.GetReflection();

@@ -1,9 +1,9 @@
 // From what arrived to what a core can hold. docs/protocol/wire.md, "Channel".
 //
 // Decoding is strict and happens once, at the door. In this order:
-//   1. a walk over the raw bytes along the schema, check_shape(): refuses more than 8,192 fields at all
-//      depths together, before protobuf makes objects of them, unknown fields, wrong wire types and
-//      unset oneofs
+//   1. a walk over the raw bytes along the schema, check_shape(): refuses more than 8,192 fields at
+//      all depths together, before protobuf makes objects of them, unknown fields, wrong wire types
+//      and unset oneofs
 //   2. protobuf's own decoding, which refuses what is no UTF-8 in a `string`
 //   3. encoding again: the bytes must be the same, so that each message has one form
 // Errors of decode_call() and decode_answer(): `malformed`, and `too_large` for the count of fields
@@ -65,7 +65,8 @@ Status check_shape(ByteView message, const google::protobuf::Descriptor& type);
 
 // What the writers and readers of texts and long lists share. Inside proto/wire only.
 
-// Whether a peer would take an answer that holds this message, by its size and by its count of fields.
+// Whether a peer would take an answer that holds this message, by its size and by its count of
+// fields.
 bool fits_frame(const google::protobuf::Message& message);
 
 // `malformed` unless the text is printable ASCII, or a name. `subject` is what the error calls it.

@@ -1,6 +1,7 @@
-// What a node tells of its files, for clients to compare or to act on: who the caller is, digests of
-// profiles and groups, providers to log in with, and which root replaces which. All of it is one
-// node's word. A client acts on a login or a successor only when a threshold of members say the same.
+// What a node tells of its files, for clients to compare or to act on: who the caller is, digests
+// of profiles and groups, providers to log in with, and which root replaces which. All of it is one
+// node's word. A client acts on a login or a successor only when a threshold of members say the
+// same.
 
 #pragma once
 
@@ -102,8 +103,8 @@ Result<wire::Details> decode(const v1::Details& message);
 // difference between nodes.
 v1::Details message_of(const wire::Details& node_details);
 
-// Leaves out of a description what keeps it from fitting a frame, in this order: the groups' members,
-// the digests, the cards, all details.
+// Leaves out of a description what keeps it from fitting a frame, in this order: the groups'
+// members, the digests, the cards, all details.
 void fit_description(v1::Answer& answer);
 
 }  // namespace quorate::wire

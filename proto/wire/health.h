@@ -51,8 +51,8 @@ struct ListHealth {
 // One process of a node that keeps its data in PostgreSQL.
 struct ReplicaHealth {
   std::string name;
-  // serving; silent (not heard for ten seconds); joining (not yet noted by all others); waiting (for
-  // its own proof or that of another); halted (it knows commits that the database lacks);
+  // serving; silent (not heard for ten seconds); joining (not yet noted by all others); waiting
+  // (for its own proof or that of another); halted (it knows commits that the database lacks);
   // other_settings; clock_off. Readers accept other words.
   std::string state;
   std::string release;
@@ -84,8 +84,8 @@ Result<wire::Health> decode(const v1::Health& message);
 
 v1::Health message_of(const wire::Health& reported);
 
-// A replica that may not serve has not looked into its database, so what its description leaves out is
-// not missing. This is the fault that says why; null for any other description.
+// A replica that may not serve has not looked into its database, so what its description leaves out
+// is not missing. This is the fault that says why; null for any other description.
 const v1::Fault* fault_in_place_of_ledger(const v1::Description& description);
 
 // A node's replicas as they travel in its health: docs/protocol/clients.md, "Replicas".

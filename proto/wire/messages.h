@@ -1,4 +1,5 @@
-// The messages that nodes and clients hold in the same form. quorate.proto has their form on the wire.
+// The messages that nodes and clients hold in the same form. quorate.proto has their form on the
+// wire.
 
 #pragma once
 

@@ -1,4 +1,5 @@
-// A request that waits at a node for approvals, as the node shows it to approvers and to its requester.
+// A request that waits at a node for approvals, as the node shows it to approvers and to its
+// requester.
 
 #pragma once
 
@@ -55,9 +56,10 @@ Bytes decline_message(const ByteArray<32>& id, std::string_view reason);
 // The pending requests of a node's inbox on the wire: what one side writes and the other reads.
 
 // Refuses with `too_large` beyond the limits above, and with `malformed` for an id of another
-// size or one that stands twice, an unknown state, a root or profile that is no name (the profile may
-// be empty), a time after the year 9999, and a text that is not printable ASCII. So all texts that it
-// returns may be printed. The caller checks that `request` decodes and has the pending request's id.
+// size or one that stands twice, an unknown state, a root or profile that is no name (the profile
+// may be empty), a time after the year 9999, and a text that is not printable ASCII. So all texts
+// that it returns may be printed. The caller checks that `request` decodes and has the pending
+// request's id.
 Result<std::vector<wire::PendingRequest>> decode(const v1::Letters& message);
 
 // Makes texts printable, and shortens the lists of names, each pending request's alike, until the

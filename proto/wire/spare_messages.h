@@ -1,6 +1,6 @@
-// Lets signing reuse the memory of its two messages. Protobuf allocates twice for each `bytes` field,
-// and its arenas save only one of the two, so a new ask and its answer take about fifty allocations
-// on each side. A cleared message keeps its buffers, and takes none.
+// Lets signing reuse the memory of its two messages. Protobuf allocates twice for each `bytes`
+// field, and its arenas save only one of the two, so a new ask and its answer take about fifty
+// allocations on each side. A cleared message keeps its buffers, and takes none.
 //
 //   v1::Ask ask = spare_call();
 //   assign(ask.mutable_sign()->mutable_request(), request);

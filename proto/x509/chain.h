@@ -19,7 +19,8 @@ struct ParentRequest {
 
 // The body of a statement of kind 35.
 struct Chain {
-  // In DER: the root's own, and then the issuer of each. None: the self-signed one of the terms counts.
+  // In DER: the root's own, and then the issuer of each. None: the self-signed one of the terms
+  // counts.
   std::vector<Bytes> certificates;
 
   friend bool operator==(const Chain&, const Chain&) = default;
@@ -36,11 +37,12 @@ Status check_form(const Chain& chain);
 // For one certificate in DER. Neither verifies a signature.
 bool is_self_signed(ByteView certificate);
 bool is_issued_by(ByteView certificate, ByteView parent);
-// Whether servers that trust a self-signed certificate of the same key, which ends then, lose nothing by it.
+// Whether servers that trust a self-signed certificate of the same key, which ends then, lose
+// nothing by it.
 bool can_replace_anchor(ByteView certificate, std::uint64_t until_s);
 
-// Whether verifiers would find the chain from what the root signs, and accept it. Times are not judged.
-// `field_not_allowed` says cause and way out.
+// Whether verifiers would find the chain from what the root signs, and accept it. Times are not
+// judged. `field_not_allowed` says cause and way out.
 Status check_chain(const Chain& chain, const Issuer& issuer);
 
 // Whether every CA of the chain allows the names, usages and depth of this TBSCertificate.
@@ -65,8 +67,8 @@ Bytes to_be_signed(const SignedChain& chain);
 Bytes encode(const SignedChain& chain);
 // `malformed`, `too_large`. encode(decode_chain(x)) = x.
 Result<SignedChain> decode_chain(ByteView bytes);
-// The same, and `signature_invalid`. `not_yet` if it is dated after `latest_s`: otherwise the former
-// holder of an imported key could sign one that nothing replaces.
+// The same, and `signature_invalid`. `not_yet` if it is dated after `latest_s`: otherwise the
+// former holder of an imported key could sign one that nothing replaces.
 Result<SignedChain> verify_chain(ByteView bytes, const ssh::PublicKey& root,
                                  std::uint64_t latest_s);
 // The later one counts, however long it lasts, so that a mistake can be corrected.

@@ -41,7 +41,8 @@ Bytes extension(Extension id, Critical critical, ByteView value) {
                    der::value(Tag::octet_string, {value})});
 }
 
-// By the key alone: with issuer and serial it would name one certificate of the root, and no renewed one.
+// By the key alone: with issuer and serial it would name one certificate of the root, and no
+// renewed one.
 Bytes authority_key_id(const Issuer& issuer) {
   return extension(Extension::authority_key_id, Critical::no,
                    sequence({der::value(der::primitive(0), {issuer.key_id()})}));
@@ -164,8 +165,8 @@ Status check_common_name_within(const Scope& scope, const Leaf& leaf) {
   // Those that look there despite the names check no constraint on it.
   if (name && !is_within && has_server(leaf.usages))
     return fail(Code::name_not_allowed, message + ": choose one of the server's hosts");
-  // Where it finds no host among the names, OpenSSL holds whatever has a dot against the hosts of the
-  // name constraints, even an IPv4 address.
+  // Where it finds no host among the names, OpenSSL holds whatever has a dot against the hosts of
+  // the name constraints, even an IPv4 address.
   const bool is_refused = looks_like_host(common_name) && !has_name_of(leaf, NameType::host) &&
                           common_name.find(':') == std::string::npos &&
                           !(is_within && name->type == NameType::host);

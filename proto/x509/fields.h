@@ -1,14 +1,15 @@
-// What a requester chooses of a certificate: the bodies of statements of kinds 8, 20, 21 and 30 to 33.
+// What a requester chooses of a certificate: the bodies of statements of kinds 8, 20, 21 and 30 to
+// 33.
 //
-// To ask for a leaf, fill in all that it is to say, and let statement::kind_for() pick the kind. That
-// is the one which older nodes know, whenever it can say the same:
+// To ask for a leaf, fill in all that it is to say, and let statement::kind_for() pick the kind.
+// That is the one which older nodes know, whenever it can say the same:
 //
 //   Leaf leaf{{key, {{AttributeType::country, "DE"}, {AttributeType::common_name, "alice.smith"}}},
 //             {parse_name("URI:spiffe://corp.example/alice").value()}, validity, Usages::client};
 //   statement_for(record, params, statement::kind_for(leaf), leaf, now);
 //
-// statement::compose() then says what is wrong with its form, and certificate_to_be_signed() what the
-// root's terms forbid. read_certificate_and_crl.h gives these fields of a certificate or CSR.
+// statement::compose() then says what is wrong with its form, and certificate_to_be_signed() what
+// the root's terms forbid. read_certificate_and_crl.h gives these fields of a certificate or CSR.
 
 #pragma once
 
@@ -111,13 +112,14 @@ struct RootCertificate {
 // Whether some verifier would take this common name for a server's name or address.
 bool looks_like_host(std::string_view common_name);
 bool has_name_of(const Leaf& leaf, NameType type);
-// The host or address that a verifier may take the common name for, in its one form: `Web.Corp.Example.`
-// is web.corp.example. That is one with a dot, or an address; where a server has no host, also `nas`.
-// Of a server it is bound by the root's scope and by policy, like each of its names.
+// The host or address that a verifier may take the common name for, in its one form:
+// `Web.Corp.Example.` is web.corp.example. That is one with a dot, or an address; where a server
+// has no host, also `nas`. Of a server it is bound by the root's scope and by policy, like each of
+// its names.
 std::optional<Name> name_in_common_name(const Leaf& leaf);
 
-// `malformed`, `too_large`. Times and the quality of the key are judged with the statement. A server
-// has a host, an address or a URI; a client alone has a common name, a URI or a UPN.
+// `malformed`, `too_large`. Times and the quality of the key are judged with the statement. A
+// server has a host, an address or a URI; a client alone has a common name, a URI or a UPN.
 Status check_form(const Leaf& leaf);
 Status check_form(const IssuingCa& ca);
 
@@ -131,22 +133,23 @@ enum class Form { plain, wide };
 Form form_of(const Leaf& leaf);
 Form form_of(const IssuingCa& ca);
 
-// The writers are for what check_form() passed and the form can say; the readers look at the layout alone.
+// The writers are for what check_form() passed and the form can say; the readers look at the layout
+// alone.
 void write(encoding::Writer& out, const Leaf& leaf, Form form);
 void write(encoding::Writer& out, const IssuingCa& ca, Form form);
 void write(encoding::Writer& out, const RootCertificate& root);
 Result<Leaf> read_leaf(encoding::Reader& in, Form form);
 Result<IssuingCa> read_issuing_ca(encoding::Reader& in, Form form);
 
-// What all certificates of a root have in common, fixed for ever in its proposal: with them and the root's key, every node
-// and client builds the same bytes. docs/protocol/x509.md.
+// What all certificates of a root have in common, fixed for ever in its proposal: with them and the
+// root's key, every node and client builds the same bytes. docs/protocol/x509.md.
 //
 //   blob subject ‖ blob key id ‖ u64 valid_after ‖ u64 valid_before ‖ u8 issuing ‖ scope ‖ text crl
 
 inline constexpr std::string_view root_purpose = "x509-ca";
 
-// Which issuing CAs a root may certify. The value is also the path length of the root's certificate.
-// A root with issuing CAs signs no client certificates itself.
+// Which issuing CAs a root may certify. The value is also the path length of the root's
+// certificate. A root with issuing CAs signs no client certificates itself.
 enum class Issuing : std::uint8_t { none = 0, servers = 1, mutual_tls = 2 };
 
 struct CaConstraints {
@@ -167,7 +170,8 @@ Bytes encode(const CaConstraints& constraints);
 // Fails as check_form() does. encode(decode_terms(x)) = x.
 Result<CaConstraints> decode_terms(ByteView bytes);
 
-// Every field, for whoever signs the proposal: what it is called, and what it says. Printable ASCII.
+// Every field, for whoever signs the proposal: what it is called, and what it says. Printable
+// ASCII.
 std::vector<std::pair<std::string, std::string>> describe(const CaConstraints& constraints);
 
 // A root, as far as its documents depend on it.

@@ -1,4 +1,5 @@
-// Keys in certificates: Ed25519 (RFC 8410), RSA (RFC 3279), ECDSA over P-256, P-384 and P-521 (RFC 5480).
+// Keys in certificates: Ed25519 (RFC 8410), RSA (RFC 3279), ECDSA over P-256, P-384 and P-521 (RFC
+// 5480).
 
 #pragma once
 
@@ -6,7 +7,8 @@
 
 namespace quorate::x509 {
 
-// As ssh::PublicKey::parse(), and `key_not_allowed` for FIDO keys, which can't sign a TLS handshake.
+// As ssh::PublicKey::parse(), and `key_not_allowed` for FIDO keys, which can't sign a TLS
+// handshake.
 Result<ssh::PublicKey> certifiable_key(ByteView blob);
 
 // From a SubjectPublicKeyInfo. Fails as certifiable_key() does.

@@ -39,8 +39,9 @@ inline constexpr std::size_t scope_limit = 32;
 enum class Underscores : bool { no, yes };
 bool is_host(std::string_view text, Underscores underscores = Underscores::no);
 
-// `URI:spiffe://corp.example/api`, `UPN:alice@corp.example`; the others by their form: an address in
-// any spelling, a mailbox, else a host, which may have underscores. `malformed` says what is wrong.
+// `URI:spiffe://corp.example/api`, `UPN:alice@corp.example`; the others by their form: an address
+// in any spelling, a mailbox, else a host, which may have underscores. `malformed` says what is
+// wrong.
 Result<Name> parse_name(std::string_view text);
 // `corp.example`, `@corp.example` for its mailboxes, `10.0.0.0/8`, one address. `malformed`.
 Result<Base> parse_base(std::string_view text);

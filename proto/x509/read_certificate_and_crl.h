@@ -16,8 +16,9 @@ namespace quorate::x509 {
 inline constexpr std::string_view certificate_type = "application/pkix-cert";
 inline constexpr std::size_t certificate_limit = std::size_t{64} * 1024;
 
-// What a file holds under this label of PEM, each in DER and in the file's order: whatever stands around them, and however
-// an editor saved it. A file in DER is itself, if it is a document of that label. `malformed`: one is damaged.
+// What a file holds under this label of PEM, each in DER and in the file's order: whatever stands
+// around them, and however an editor saved it. A file in DER is itself, if it is a document of that
+// label. `malformed`: one is damaged.
 Result<std::vector<Bytes>> documents_in(std::string_view label, ByteView file);
 
 // The first part of a certificate or CRL. `malformed`.
@@ -27,7 +28,8 @@ bool is_signed_by(ByteView der, const ssh::PublicKey& key);
 
 // `signature_invalid`. `signature` is as for assemble().
 Status verify_signature(const ssh::PublicKey& root, ByteView to_be_signed, ByteView signature);
-// That it is exactly assemble() of these bytes (`field_not_allowed`, `malformed`), with a signature of the root (`signature_invalid`).
+// That it is exactly assemble() of these bytes (`field_not_allowed`, `malformed`), with a signature
+// of the root (`signature_invalid`).
 Status verify_document(ByteView der, ByteView to_be_signed, const ssh::PublicKey& root);
 
 struct Certificate {
@@ -41,9 +43,10 @@ struct Certificate {
 // Verifies nothing. `malformed`, also for a serial that RFC 5280 forbids; `too_large`.
 Result<Certificate> read_certificate(ByteView der);
 
-// As read_certificate(), and demands the very bytes that the terms give for its serial and times (`field_not_allowed`,
-// `validity_not_allowed`) with the root's signature (`signature_invalid`). The signature alone says too little: leaves
-// have it too, and the former holder of an imported key signs what he likes.
+// As read_certificate(), and demands the very bytes that the terms give for its serial and times
+// (`field_not_allowed`, `validity_not_allowed`) with the root's signature (`signature_invalid`).
+// The signature alone says too little: leaves have it too, and the former holder of an imported key
+// signs what he likes.
 Result<Certificate> verify_root_certificate(ByteView der, const Issuer& issuer);
 
 // What a certificate or a CSR says of its holder, in the terms of fields.h: for renewals, and for
@@ -51,7 +54,8 @@ Result<Certificate> verify_root_certificate(ByteView der, const Issuer& issuer);
 //
 //   Leaf{{key, said.subject}, said.names, validity, said.usages.value_or(Usages::both)}
 //
-// if `said.lost` is empty. The values are as they stand there, so check_form() may still refuse them.
+// if `said.lost` is empty. The values are as they stand there, so check_form() may still refuse
+// them.
 
 struct DeclaredFields {
   Attributes subject;       // in its order, in UTF-8 whatever the types of its strings were

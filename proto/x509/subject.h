@@ -14,8 +14,8 @@ namespace quorate::x509 {
 
 inline constexpr std::size_t subject_limit = 1024;
 
-// Of a root: exactly one SEQUENCE of one or more SETs of {OID, string}. Two values that passed for one would shift the
-// fields behind them in every certificate. `malformed`, `too_large`.
+// Of a root: exactly one SEQUENCE of one or more SETs of {OID, string}. Two values that passed for
+// one would shift the fields behind them in every certificate. `malformed`, `too_large`.
 Status check_subject(ByteView subject);
 
 // One RDN each, as UTF8String, organizations first. An empty common name is left out.
@@ -27,8 +27,9 @@ std::string subject_text(ByteView subject);
 // As verifiers compare them: whatever the case, the blanks and the types of string.
 bool is_same_subject(ByteView a, ByteView b);
 
-// The subject of a leaf or an issuing CA, as its parts: `C=DE, O=Müller GmbH, CN=alice.smith`. Their
-// order is the certificate's, because peers that know a holder by the whole subject compare that, too.
+// The subject of a leaf or an issuing CA, as its parts: `C=DE, O=Müller GmbH, CN=alice.smith`.
+// Their order is the certificate's, because peers that know a holder by the whole subject compare
+// that, too.
 
 // The numbers stand in statements.
 enum class AttributeType : std::uint8_t {
@@ -67,19 +68,20 @@ std::optional<AttributeType> attribute_type_called(std::string_view short_name);
 std::string attribute_names();
 // For a known type. For people: `common name`, `country`.
 std::string_view title(AttributeType type);
-// For a known type. `OU=Ops`, in printable ASCII: other bytes stand there as \xc3, so that no letter
-// passes for another.
+// For a known type. `OU=Ops`, in printable ASCII: other bytes stand there as \xc3, so that no
+// letter passes for another.
 std::string text(const Attribute& attribute);
 
 // Text in any language, mostly of up to 64 characters. Not what could deceive a reader (utf8.h), no
-// blanks but single ones between words, and neither `=` nor `\`: to programs that match a subject as
-// one line, those would begin another attribute. C has two capitals; DC, emailAddress and serialNumber
-// are ASCII. `malformed`, `too_large`.
+// blanks but single ones between words, and neither `=` nor `\`: to programs that match a subject
+// as one line, those would begin another attribute. C has two capitals; DC, emailAddress and
+// serialNumber are ASCII. `malformed`, `too_large`.
 Status check_form(const Attribute& attribute);
 // Each of them, and at most one common name: of two, verifiers take either.
 Status check_form(const Attributes& subject);
 
-// 1 to 64 letters of ASCII, digits, single blanks between them, and ._@:*- : what kinds 8 and 21 hold.
+// 1 to 64 letters of ASCII, digits, single blanks between them, and ._@:*- : what kinds 8 and 21
+// hold.
 bool is_plain_attribute(std::string_view value);
 
 // The organizations, then the common name unless that is empty.

@@ -158,8 +158,8 @@ struct DraftMember {
   std::string operator_name;  // empty: not known
 };
 
-// load() reads it as it is. All failure rates in it are guesses, and the report's notes say so until
-// the line `guessed` is deleted.
+// load() reads it as it is. All failure rates in it are guesses, and the report's notes say so
+// until the line `guessed` is deleted.
 std::string draft(const std::string& title, std::size_t threshold,
                   const std::vector<DraftMember>& members);
 

@@ -123,8 +123,8 @@ RefreshFigures refresh_figures(const Quorum& quorum, const Tally& tally, double 
   const Time every = *quorum.shares.refresh_every;
   return {
       .every_hours = in_hours(every),
-      // It may go just before a refresh that the timer had not yet come to, and come back just after
-      // the timer ran; two runs are less than two hours apart.
+      // It may go just before a refresh that the timer had not yet come to, and come back just
+      // after the timer ran; two runs are less than two hours apart.
       .may_be_away_hours = in_hours((alert_age - 1) * every - 4 * hour),
       .refreshes_per_year = tally.refreshes / years,
       .mean_age_hours = tally.age_integral / (years * hours_per_year),

@@ -5,8 +5,8 @@
 // signing waits for none.
 //
 // A repair follows `mttr` and `repair_takes`, once that node and t others with shares are up. A
-// member that was down meanwhile needs no further ceremony. With fewer than t shares the root counts
-// as lost, and the run goes on with a new one. Nobody follows the advice to reshare.
+// member that was down meanwhile needs no further ceremony. With fewer than t shares the root
+// counts as lost, and the run goes on with a new one. Nobody follows the advice to reshare.
 //
 // The formulas, with R for `refresh_every`:
 // - An outage of length x raises an alert with the probability (x - R) / R, and the advice to

@@ -6,8 +6,8 @@
 // Every cause has a stream of its own, so the same node fails at the same times in every choice.
 //
 // A lost share comes back by a repair: when the token is replaced, people have had their time, its
-// node is up, and so are t others with their shares. With fewer than t shares left the root is lost;
-// so that the years go on, replaced tokens then get shares without dealers, as of a new root.
+// node is up, and so are t others with their shares. With fewer than t shares left the root is
+// lost; so that the years go on, replaced tokens then get shares without dealers, as of a new root.
 
 #pragma once
 

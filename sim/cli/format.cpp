@@ -301,7 +301,8 @@ std::string told(const RunPlan& plan, const Violation& violation, const std::vec
   return out + "\n";
 }
 
-// A mixed run has a few dozen commands, and any may matter. Refusals and plain requests are left out.
+// A mixed run has a few dozen commands, and any may matter. Refusals and plain requests are left
+// out.
 std::string told_of_commands(const Violation& violation, const std::vector<Line>& lines) {
   std::vector<Line> about;
   for (const Line& line : lines) {

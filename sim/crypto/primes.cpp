@@ -15,7 +15,8 @@ bool is_modulus_bits(std::size_t bits) {
 
 SecretInteger find_safe_prime(std::size_t bits, Entropy& entropy,
                               const std::function<void()>& /*tried*/) {
-  // By `openssl prime -generate -safe -bits 256 -hex`. So few that a dealer now and then makes a key twice.
+  // By `openssl prime -generate -safe -bits 256 -hex`. So few that a dealer now and then makes a
+  // key twice.
   constexpr std::array primes = {
       "cf2367b5f7bc325227059e1a1f30ec26bf0565668f2a91a90d468f19e4c1665b",
       "cfc7a71f6ad0720d366029a9f4c23025bb9b122cf23f867b9835b7a03f7457b3",

@@ -1,9 +1,9 @@
-// The one quorum of a run, as all workloads see it: its nodes and their files, its people and roots,
-// and the record of what happened. An ask waits for its answer (sim/world/queue.h), while the faults,
-// the adversary and all other workloads go on.
+// The one quorum of a run, as all workloads see it: its nodes and their files, its people and
+// roots, and the record of what happened. An ask waits for its answer (sim/world/queue.h), while
+// the faults, the adversary and all other workloads go on.
 //
-// Most steps take a fraction of a second, in a run of hours or months. So that they meet, all of them
-// begin at one of the run's few *moments*.
+// Most steps take a fraction of a second, in a run of hours or months. So that they meet, all of
+// them begin at one of the run's few *moments*.
 
 #pragma once
 

@@ -78,7 +78,8 @@ class ClientHost final : public End {
 
   // --- for jobs
   using Answered = std::function<void(const wire::v1::Answer&)>;
-  // By the node's place in the roster. A job's next question to a node replaces the one before it in its lane.
+  // By the node's place in the roster. A job's next question to a node replaces the one before it
+  // in its lane.
   void call(std::size_t node, std::uint64_t job, wire::v1::Ask call, Answered answered,
             std::size_t lane = 0);
   const std::optional<std::string>& problem(std::size_t node) const;

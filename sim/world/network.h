@@ -85,7 +85,8 @@ class Network {
   // The other end hears of it; this one does not.
   void close(ConnectionId connection, Side side);
 
-  // For a message without a connection: how long it takes. Nothing: it is lost, or the way is blocked.
+  // For a message without a connection: how long it takes. Nothing: it is lost, or the way is
+  // blocked.
   std::optional<Time> carry(HostId from, HostId to);
 
   // A host that is off answers nothing; `is_polite`: its connections are reset, as when a process

@@ -369,7 +369,8 @@ void NodeHost::retry_after_job(const containers::BackgroundJob& job, const Waiti
                       finish();
                       is_finished = true;
                     });
-                    // A paused process finds the result when it wakes. Without it, the core would postpone the request for ever.
+                    // A paused process finds the result when it wakes. Without it, the core would
+                    // postpone the request for ever.
                     if (!is_finished) finish();
                     inbox_.push_back(waiting);
                     serve();

@@ -47,7 +47,8 @@ class Replicas {  // NOLINT(cppcoreguidelines-special-member-functions): it has 
   virtual Status change_store(const std::function<Status(store::Store&)>& change) = 0;
   // As NodeHost::run().
   virtual ProcessId run(ProcessId which, const Work& work) = 0;
-  // The one to which this client is connected. It has the client's nonces, pass and notes in memory.
+  // The one to which this client is connected. It has the client's nonces, pass and notes in
+  // memory.
   virtual ProcessId process_of(const ed25519::Point& client) = 0;
   // One that is up and not in a call; null if there is none.
   virtual NodeProcess* idle() = 0;
@@ -100,7 +101,8 @@ class NodeHost final : public Listener, public End {
   bool is_up() const {
     return replicas_ == nullptr ? process_.is_up() : is_on_ && replicas_->idle();
   }
-  // It wrote records while its clock was ahead: its operator must start it again. Of a node that is up.
+  // It wrote records while its clock was ahead: its operator must start it again. Of a node that is
+  // up.
   bool is_behind_its_records();
   bool is_honest() const { return behaviour_ == nullptr && !was_lied_to_; }
   // The disk or the token lied, or went back in time: what it then does is not its fault.
@@ -135,14 +137,15 @@ class NodeHost final : public Listener, public End {
   // A command of its operator's. A node that has no replicas must be down.
   Status change_store(const std::function<Status(store::Store&)>& change);
 
-  // An ask that needs no frame. It shares a batch with the others. `answered` is called at most once,
-  // with nothing if the node is down or goes down. The adversary falsifies only signing here.
+  // An ask that needs no frame. It shares a batch with the others. `answered` is called at most
+  // once, with nothing if the node is down or goes down. The adversary falsifies only signing here.
   using Answered = std::function<void(std::optional<node::Answer>)>;
   void submit_call(node::ClientCall incoming, Answered answered);
-  // Has this process do it, or any with `no_process`. Returns which did. Returns `no_process` if that
-  // one is gone or stands still, or if it died meanwhile.
+  // Has this process do it, or any with `no_process`. Returns which did. Returns `no_process` if
+  // that one is gone or stands still, or if it died meanwhile.
   ProcessId run(ProcessId which, const Work& work);
-  // Pruning, erasing and archiving; then the log is emptied, if it has so many pages. True: more is due.
+  // Pruning, erasing and archiving; then the log is emptied, if it has so many pages. True: more is
+  // due.
   bool maintain(std::size_t slices, int log_pages, ProcessId which = no_process);
 
   // Of a node that is down. From now on these serve, and its disk holds their shared archive.

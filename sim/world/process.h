@@ -1,5 +1,6 @@
 // One node without its program: the real core over the real store and custody, put together from
-// what outlives a crash. For simulators and tests; the one that serves people is node/server/run.cpp.
+// what outlives a crash. For simulators and tests; the one that serves people is
+// node/server/run.cpp.
 //
 //   NodeProcess process({config, "/node.db", disk, token, entropy, identity, cosigner});
 //   QUORATE_CHECK(process.start(policy, now));

@@ -53,9 +53,9 @@ class Queue {
   std::uint64_t events_ = 0;
 };
 
-// Lets a workload be written as a plain sequence of steps. Each script has a stack of its own, and the
-// queue goes on while it waits. There is still one thread, and only the queue resumes a script, so a
-// seed still decides everything.
+// Lets a workload be written as a plain sequence of steps. Each script has a stack of its own, and
+// the queue goes on while it waits. There is still one thread, and only the queue resumes a script,
+// so a seed still decides everything.
 //
 //   fibers.start([&] { step_one(); fibers.sleep(minute); step_two(); });
 //   while (fibers.running() > 0) queue.run_next(...);
@@ -78,7 +78,8 @@ class Fibers {
   void wait(Time longest, const std::function<void(const Wake&)>& begin);
   void sleep(Time time) { wait(time, {}); }
 
-  // From now on nothing waits, and time stands still. Each script runs to its end before this returns.
+  // From now on nothing waits, and time stands still. Each script runs to its end before this
+  // returns.
   void end_all();
   bool is_ending() const { return is_ending_; }
 

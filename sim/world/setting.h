@@ -113,8 +113,8 @@ std::string group_table(const std::string& name, const std::vector<std::string>&
 std::string profile_table(const std::string& name, const std::string& root, const char* kind,
                           const char* groups, const char* rest = "");
 
-// `users` may have certificates for `alice` from the root ssh-users, files from the plain roots, and
-// files from `releases` where others approve: carol, dave and `requester` may.
+// `users` may have certificates for `alice` from the root ssh-users, files from the plain roots,
+// and files from `releases` where others approve: carol, dave and `requester` may.
 struct PolicyToml {
   std::vector<Listed> people;
   std::vector<std::string> users;

@@ -1,5 +1,6 @@
 // Where every random decision of a simulation comes from: streams named by labels, so that a
-// decision that is added, or one that is left out, changes no other (docs/contributing/simulator.md).
+// decision that is added, or one that is left out, changes no other
+// (docs/contributing/simulator.md).
 //
 //   Stream loss(seed, "net/a>b/loss");
 //   if (loss.chance(one_in(100))) ...

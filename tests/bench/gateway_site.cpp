@@ -1,5 +1,6 @@
-// quorate-gateway-site DIR PORT N: a gateway's files, with the sessions of N people, each vouched for by
-// two of three Ed25519 roots. Prints their cookies. For script/bench, which so needs no quorum.
+// quorate-gateway-site DIR PORT N: a gateway's files, with the sessions of N people, each vouched
+// for by two of three Ed25519 roots. Prints their cookies. For script/bench, which so needs no
+// quorum.
 
 #include <sodium.h>
 #include <cstdio>

@@ -1,9 +1,12 @@
-// quorate-grow DIR COUNT PEOPLE END    gives a node of `quorate dev up` that stands still COUNT approvals of SSH certificates,
-//                                      asked for by PEOPLE of quorate-load's people, the last at END (unix seconds)
-// quorate-grow --seconds COUNT         prints how long before END the first is: the node's last record must be older
+// quorate-grow DIR COUNT PEOPLE END    gives a node of `quorate dev up` that stands still COUNT
+//                                      approvals of SSH certificates, asked for by PEOPLE of
+//                                      quorate-load's people, the last at END (unix seconds)
+// quorate-grow --seconds COUNT         prints how long before END the first is: the node's last
+//                                      record must be older
 //
-// It leaves what real verdicts leave, and prunes as a node does: grown_test.py compares the two. Nodes that are given the
-// same numbers approve the same requests. A node whose growing was cut off is of no more use. Never installed.
+// It leaves what real verdicts leave, and prunes as a node does: grown_test.py compares the two.
+// Nodes that are given the same numbers approve the same requests. A node whose growing was cut off
+// is of no more use. Never installed.
 
 #include "node/ledger/aging.h"
 #include "node/ledger/journal.h"

@@ -1,5 +1,6 @@
-// Threshold RSA, 2 of 3. `of_exponent` is the ratio to one BN_mod_exp_mont_consttime with an exponent as
-// long as the modulus, in turn with each iteration; of `partials_N` it is that of one of the N.
+// Threshold RSA, 2 of 3. `of_exponent` is the ratio to one BN_mod_exp_mont_consttime with an
+// exponent as long as the modulus, in turn with each iteration; of `partials_N` it is that of one
+// of the N.
 
 #include "crypto/rsa/partial.h"
 #include "crypto/rsa/proof.h"

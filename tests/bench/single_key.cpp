@@ -1,6 +1,7 @@
-// The yardstick for the price of the threshold: a node and its load without FROST. The linker puts these in the place of
-// the real functions. All else stays: channel, evidence, policy, token, ledger. The one ordinary signature of each request is the one
-// that a node puts around its partial. Only for full answers. Nothing that comes of it verifies; never installed.
+// The yardstick for the price of the threshold: a node and its load without FROST. The linker puts
+// these in the place of the real functions. All else stays: channel, evidence, policy, token,
+// ledger. The one ordinary signature of each request is the one that a node puts around its
+// partial. Only for full answers. Nothing that comes of it verifies; never installed.
 
 #include <algorithm>
 #include <bit>

@@ -1,4 +1,5 @@
-// The folder of a node that does not run, opened as `run` opens it. Whatever fails ends the program.
+// The folder of a node that does not run, opened as `run` opens it. Whatever fails ends the
+// program.
 
 #pragma once
 

@@ -1,5 +1,5 @@
-// Three node cores with the root `tls`, 2 of 3. The client `desk` is their ACME front end, and the test
-// plays their probers.
+// Three node cores with the root `tls`, 2 of 3. The client `desk` is their ACME front end, and the
+// test plays their probers.
 
 #pragma once
 

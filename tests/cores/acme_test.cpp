@@ -1,4 +1,5 @@
-// Stamps, looks and evidence 5 at a node's core, from a front end that keeps the rules and from one that does not.
+// Stamps, looks and evidence 5 at a node's core, from a front end that keeps the rules and from one
+// that does not.
 
 #include <gmock/gmock.h>
 

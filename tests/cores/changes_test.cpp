@@ -17,7 +17,8 @@
 namespace quorate::testing {
 namespace {
 
-// The fixture's administrator is each node's own operator. `olga` is the operator of some other node.
+// The fixture's administrator is each node's own operator. `olga` is the operator of some other
+// node.
 class Following : public ::testing::Test {
  protected:
   using Statement = statement::Statement;

@@ -1,4 +1,5 @@
-// Keys that a node does not know: what they learn, what a pass is good for, and what they can't use up.
+// Keys that a node does not know: what they learn, what a pass is good for, and what they can't use
+// up.
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,5 @@
-// What nodes refuse of container images and of CAs for mutual TLS, from a client that checks nothing.
+// What nodes refuse of container images and of CAs for mutual TLS, from a client that checks
+// nothing.
 
 #include "proto/statement/x509.h"
 #include "proto/x509/read_certificate_and_crl.h"

@@ -5,7 +5,8 @@
 //
 // Real node cores accept the evidence, write the ledgers, take each list, and say whom they refuse.
 // The provider and the index are imitated. A case is one target in one company.
-// QUORATE_TEST_COMPANIES says how many companies there are, and QUORATE_TEST_FIRST_COMPANY the first seed.
+// QUORATE_TEST_COMPANIES says how many companies there are, and QUORATE_TEST_FIRST_COMPANY the
+// first seed.
 
 #include <random>
 

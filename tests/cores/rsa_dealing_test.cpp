@@ -1,5 +1,5 @@
-// What members of an RSA root make of a dealer and a relay who lie. No leader stands between, who would
-// find most of it first.
+// What members of an RSA root make of a dealer and a relay who lie. No leader stands between, who
+// would find most of it first.
 
 #include <gtest/gtest.h>
 

@@ -110,7 +110,8 @@ TEST_F(Artifacts, SshdLetsTheCertificateInAndTrustsNothingButTheRoot) {
   EXPECT_NE(run(sshd.login("key", "true")).exit, 0) << "as deploy, whom sshd does not map";
 }
 
-// The fenced blocks of a page that say this language, in its order, with /etc/ssh as the folder etc.
+// The fenced blocks of a page that say this language, in its order, with /etc/ssh as the folder
+// etc.
 std::vector<std::string> blocks_of(const std::string& page, const std::string& language,
                                    const std::string& folder) {
   std::ifstream in(places::tree() + "/docs/use/" + page);

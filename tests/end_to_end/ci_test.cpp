@@ -1,6 +1,6 @@
-// The release jobs of docs/use/ci.md, played from their first line to their last, which is `ssh-keygen
-// -Y verify`. The quorum is real; in the place of GitHub and GitLab stands a key that the nodes pin
-// and a script that issues what those would issue for the job.
+// The release jobs of docs/use/ci.md, played from their first line to their last, which is
+// `ssh-keygen -Y verify`. The quorum is real; in the place of GitHub and GitLab stands a key that
+// the nodes pin and a script that issues what those would issue for the job.
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Preloaded into a node, this is a disk that fails under its database: while the file exists that
-// $QUORATE_TEST_SYNCS_FAIL names, no sync of node.db or of a copy of it goes well. Its log is spared.
-// FILE.hits has a byte for each that failed.
+// $QUORATE_TEST_SYNCS_FAIL names, no sync of node.db or of a copy of it goes well. Its log is
+// spared. FILE.hits has a byte for each that failed.
 
 #include <dlfcn.h>
 #include <fcntl.h>

@@ -1,4 +1,5 @@
-// `quorate login` by people whom no node has heard of: a real identity provider, three nodes, and sshd.
+// `quorate login` by people whom no node has heard of: a real identity provider, three nodes, and
+// sshd.
 
 #include <gmock/gmock.h>
 

@@ -10,7 +10,8 @@ namespace quorate::testing {
 // can start on it again.
 std::string free_port();
 
-// For the port of a server that has just ended: it can take the port again, and nobody else is given it.
+// For the port of a server that has just ended: it can take the port again, and nobody else is
+// given it.
 void keep_port(const std::string& port);
 
 // Whether somebody does.

@@ -1,6 +1,6 @@
-// A PKCS#11 module: SoftHSM, and what happens to devices. The file that $QUORATE_TEST_TOKEN names has
-// the word for it: `pulled`, `full`, `locked` (its PIN, and everybody is logged out) or `slow` (no
-// operation ends before the word is gone). No file: nothing happens.
+// A PKCS#11 module: SoftHSM, and what happens to devices. The file that $QUORATE_TEST_TOKEN names
+// has the word for it: `pulled`, `full`, `locked` (its PIN, and everybody is logged out) or `slow`
+// (no operation ends before the word is gone). No file: nothing happens.
 
 #include <dlfcn.h>
 

@@ -1,5 +1,5 @@
-// What nodes and revokers read of ACME: whatever is accepted has one form as bytes. The input is also
-// signed, as a CSR and as a payload, so that it reaches the checks behind the signature.
+// What nodes and revokers read of ACME: whatever is accepted has one form as bytes. The input is
+// also signed, as a CSR and as a payload, so that it reaches the checks behind the signature.
 
 #include "crypto/base/printable.h"
 #include "tests/fuzz/promise.h"

@@ -1,6 +1,6 @@
-// A request to the ACME front end gets one answer, and what is refused a problem document. The first
-// byte says what the rest is: a payload that is properly signed for one of the paths, a whole body, or
-// a path.
+// A request to the ACME front end gets one answer, and what is refused a problem document. The
+// first byte says what the rest is: a payload that is properly signed for one of the paths, a whole
+// body, or a path.
 
 #include "tests/fuzz/promise.h"
 #include "tests/support/acme_front_end.h"

@@ -1,5 +1,5 @@
-// What an ACME front end answers to the timer: so many requests at most, which mean the same when they
-// are written again.
+// What an ACME front end answers to the timer: so many requests at most, which mean the same when
+// they are written again.
 
 #include "client/revocation/subscribers.h"
 #include "crypto/base/base64url.h"

@@ -1,4 +1,5 @@
-// CSRs and typed names: what is read is read the same from its own text, and what is refused is `usage`.
+// CSRs and typed names: what is read is read the same from its own text, and what is refused is
+// `usage`.
 
 #include "client/keys/applicant.h"
 #include "crypto/base/printable.h"

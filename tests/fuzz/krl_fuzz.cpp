@@ -1,4 +1,5 @@
-// The beginning of a KRL, which a person sees before it is installed, and the sections of an installed one.
+// The beginning of a KRL, which a person sees before it is installed, and the sections of an
+// installed one.
 
 #include "proto/ssh/krl.h"
 #include "tests/fuzz/promise.h"

@@ -1,5 +1,5 @@
-// What `quorate-node init --adopt` reads: it may come from a hostile operator, and must neither name
-// the new node's operator nor set up its machine.
+// What `quorate-node init --adopt` reads: it may come from a hostile operator, and must neither
+// name the new node's operator nor set up its machine.
 
 #include "node/setup/first_files.h"
 #include "tests/fuzz/promise.h"

@@ -1,4 +1,5 @@
-// Ledger records, signed verdicts, receipts and packs: whatever is accepted has one form at every depth.
+// Ledger records, signed verdicts, receipts and packs: whatever is accepted has one form at every
+// depth.
 
 #include "proto/ledger/packed.h"
 #include "proto/ledger/receipt.h"

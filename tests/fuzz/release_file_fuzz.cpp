@@ -1,4 +1,5 @@
-// Released files and public keys, as victims and nodes bring them: what is read means the same when it is written again.
+// Released files and public keys, as victims and nodes bring them: what is read means the same when
+// it is written again.
 
 #include "proto/attestation/cosign_signature.h"
 #include "proto/release/minisign.h"

@@ -1,5 +1,5 @@
-// Requests: whatever is accepted has one form as bytes, is read again from the file that is written of
-// it, and its evidence is judged without a stumble.
+// Requests: whatever is accepted has one form as bytes, is read again from the file that is written
+// of it, and its evidence is judged without a stumble.
 
 #include <optional>
 #include <string>

@@ -1,4 +1,5 @@
-// A root's terms: what is accepted has one form, and gives a certificate that OpenSSL reads with the same fields.
+// A root's terms: what is accepted has one form, and gives a certificate that OpenSSL reads with
+// the same fields.
 
 #include "crypto/ed25519/signing_key.h"
 #include "proto/x509/read_certificate_and_crl.h"

@@ -1,4 +1,5 @@
-// What a stranger may send to the ACME front end. It gets a problem document in the place of a code.
+// What a stranger may send to the ACME front end. It gets a problem document in the place of a
+// code.
 
 #include <gtest/gtest.h>
 

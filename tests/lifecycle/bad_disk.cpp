@@ -1,6 +1,6 @@
-// Preloaded into a program, this imitates a disk for the folder in $QUORATE_TEST_DISK. While the file
-// FOLDER.full exists, no file in the folder can grow. Locks behave as on NFS: an exclusive one needs a
-// file that is open for writing.
+// Preloaded into a program, this imitates a disk for the folder in $QUORATE_TEST_DISK. While the
+// file FOLDER.full exists, no file in the folder can grow. Locks behave as on NFS: an exclusive one
+// needs a file that is open for writing.
 
 #include <dlfcn.h>
 #include <fcntl.h>

@@ -1,17 +1,18 @@
 // Preloaded into a node or a leader, this kills it at the crash point whose number is in
 // $QUORATE_TEST_CRASH_AT, counted from 1. There is one before and one after each durable write of a
 // ceremony: a node's transaction, a key that its SoftHSM makes or destroys, a sync of the leader's.
-// What signing writes meanwhile is not counted, so the numbers are the same under any load. A migration
-// and a downgrade have one before and one after their transaction, too.
+// What signing writes meanwhile is not counted, so the numbers are the same under any load. A
+// migration and a downgrade have one before and one after their transaction, too.
 //
-// With $QUORATE_TEST_CRASH_WIDELY there are more: around a node's transaction that takes a revocation
-// list or ends a hand-over, and before all that the leader sends, since it writes nothing of either.
-// In an ACME front end there is one before and one after each transaction that stores something.
-// With $QUORATE_TEST_CRASH_MOVING, for `database move`, there is one before each sync, renaming and
-// removal of a file, and one after each commit that PostgreSQL reports in the clear.
+// With $QUORATE_TEST_CRASH_WIDELY there are more: around a node's transaction that takes a
+// revocation list or ends a hand-over, and before all that the leader sends, since it writes
+// nothing of either. In an ACME front end there is one before and one after each transaction that
+// stores something. With $QUORATE_TEST_CRASH_MOVING, for `database move`, there is one before each
+// sync, renaming and removal of a file, and one after each commit that PostgreSQL reports in the
+// clear.
 //
-// The file $QUORATE_TEST_CRASH_LOG gets a byte for each point that is passed: `c` for such a commit.
-// With $QUORATE_TEST_CRASH_FREEZES the process is stopped at its point, and not killed.
+// The file $QUORATE_TEST_CRASH_LOG gets a byte for each point that is passed: `c` for such a
+// commit. With $QUORATE_TEST_CRASH_FREEZES the process is stopped at its point, and not killed.
 
 #include <dlfcn.h>
 #include <fcntl.h>

@@ -1,18 +1,20 @@
-// quorate-load HOME ROOT RATE: asks for RATE signatures a second, whether or not the earlier ones have
-// come, until standard input ends; with RATE 0, for the next as soon as a lane is free. A request that
-// fails is asked again, twice. Says `ready` after the first signature, and at the end its figures as
-// JSON: of all, or since a byte came on standard input. Never installed.
+// quorate-load HOME ROOT RATE: asks for RATE signatures a second, whether or not the earlier ones
+// have come, until standard input ends; with RATE 0, for the next as soon as a lane is free. A
+// request that fails is asked again, twice. Says `ready` after the first signature, and at the end
+// its figures as JSON: of all, or since a byte came on standard input. Never installed.
 //
 //   --people N            so many take turns to ask, and not 100
 //   --clients N           so many clients, 2 at least, in place of the home's identity
 //   --nodes A,B           no others are asked
 //   --answers brief|full  whether nodes may answer briefly, as they may unless told
-//   --answers partials    of an RSA root: only the first node is asked, and its partial signatures are
-//                         counted, neither checked nor combined
+//   --answers partials    of an RSA root: only the first node is asked, and its partial signatures
+//                         are counted, neither checked nor combined
 //   --retry-for SECONDS   a request that fails is asked again after a pause, until it is so old
-//   --at-once N           while so many are under way, the next is put off: a slow machine gets less load
+//   --at-once N           while so many are under way, the next is put off: a slow machine gets
+//                         less load
 //
-// Without HOME it prints the keys that it asks with: those of the clients if any are named, else the people's.
+// Without HOME it prints the keys that it asks with: those of the clients if any are named, else
+// the people's.
 
 #include <poll.h>
 #include <sodium.h>

@@ -1,4 +1,5 @@
-// The people of quorate-load and what they ask for. quorate-grow writes the verdicts of such requests.
+// The people of quorate-load and what they ask for. quorate-grow writes the verdicts of such
+// requests.
 
 #pragma once
 

@@ -1,5 +1,6 @@
 // Preloaded into a program, this puts its wall clock ahead by as many seconds as the file says that
-// $QUORATE_TEST_CLOCK names. The file is read each time, so a test can set the clock of a running node.
+// $QUORATE_TEST_CLOCK names. The file is read each time, so a test can set the clock of a running
+// node.
 
 #include <fcntl.h>
 #include <sys/syscall.h>

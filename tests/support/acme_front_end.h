@@ -1,5 +1,5 @@
-// The ACME front end's core with a real database, in front of two quorums of three scripted nodes. Time
-// passes only in wait(). Link quorate::client_acme_core and quorate::proto_acme.
+// The ACME front end's core with a real database, in front of two quorums of three scripted nodes.
+// Time passes only in wait(). Link quorate::client_acme_core and quorate::proto_acme.
 
 #pragma once
 

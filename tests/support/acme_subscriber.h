@@ -1,4 +1,5 @@
-// The simulator's ACME client, for tests: its keys, and what it signs with them. Link quorate::proto_acme.
+// The simulator's ACME client, for tests: its keys, and what it signs with them. Link
+// quorate::proto_acme.
 
 #pragma once
 

@@ -28,7 +28,8 @@ inline std::string person_at_corp(const std::string& name, const std::string& su
          subject + "\" }]\n";
 }
 
-// The head of a profile; its rules come after it. `evidence` is `key`, `oidc`, or empty for the default.
+// The head of a profile; its rules come after it. `evidence` is `key`, `oidc`, or empty for the
+// default.
 inline std::string profile(const std::string& name, const std::string& root,
                            const std::string& statement, const std::string& group,
                            const std::string& evidence = "") {

@@ -2,7 +2,8 @@
 // (`nobody`, where the test runs as root). It ends with this object, or with the process. Where it
 // can't be started, the process ends with the server's log.
 //
-// Starting takes a second or two, so the tests of a program share one, and each takes a new database.
+// Starting takes a second or two, so the tests of a program share one, and each takes a new
+// database.
 
 #pragma once
 
@@ -23,8 +24,8 @@ class PostgresServer {
   PostgresServer& operator=(const PostgresServer&) = delete;
   ~PostgresServer();
 
-  // The URL of an empty database. It belongs to `node`, an ordinary role that needs no password. Any
-  // other role but the superuser needs one.
+  // The URL of an empty database. It belongs to `node`, an ordinary role that needs no password.
+  // Any other role but the superuser needs one.
   std::string new_database();
   int port() const { return port_; }
   // Also that of its Unix socket.

@@ -23,6 +23,7 @@ int run_tests(int argc, char** argv) {
 }  // namespace quorate::testing
 
 // SoftHSM's C_GetTokenInfo calls gmtime(), so two tokens of one process race for its buffer. That
-// only fills utcTime, which we never read. Our own code may not call gmtime(): clang-tidy refuses it.
+// only fills utcTime, which we never read. Our own code may not call gmtime(): clang-tidy refuses
+// it.
 // NOLINTNEXTLINE(bugprone-reserved-identifier): TSan looks for this name
 extern "C" const char* __tsan_default_suppressions() { return "race:gmtime$\n"; }

@@ -1,5 +1,5 @@
-// dkg.*, refresh.*, reshare.*, import.key and ceremony.hash: what a dealer gives and a receiver checks, with every random value
-// given.
+// dkg.*, refresh.*, reshare.*, import.key and ceremony.hash: what a dealer gives and a receiver
+// checks, with every random value given.
 
 #include <algorithm>
 

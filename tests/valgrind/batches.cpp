@@ -1,8 +1,10 @@
-// quorate-batches DIR COUNT PEOPLE    lets the core of a node that quorate-grow has filled sign so many batches of 24 SSH
-//                                     certificates, with brief answers, from the wire's messages to the wire's messages
+// quorate-batches DIR COUNT PEOPLE    lets the core of a node that quorate-grow has filled sign so
+//                                     many batches of 24 SSH certificates, with brief answers, from
+//                                     the wire's messages to the wire's messages
 //
-// Its clock moves 6 ms with each batch, however long that takes, so the work is the same on every machine. What counts lies
-// between the lines `begin` and `end` that it prints; callgrind is told the same. batch_counts.py runs it.
+// Its clock moves 6 ms with each batch, however long that takes, so the work is the same on every
+// machine. What counts lies between the lines `begin` and `end` that it prints; callgrind is told
+// the same. batch_counts.py runs it.
 
 #include <sodium.h>
 #include <valgrind/callgrind.h>
@@ -16,7 +18,8 @@
 #include "tests/bench/stopped_node.h"
 #include "tests/lifecycle/load_requests.h"
 
-// valgrind runs ADX, and hides that it does. script/valgrind counts only where the processor has it.
+// valgrind runs ADX, and hides that it does. script/valgrind counts only where the processor has
+// it.
 bool quorate::vartime::has_x86_64_extensions() { return true; }
 
 namespace quorate::bench {

@@ -1,9 +1,13 @@
-// quorate-under-valgrind secrets|leak      under memcheck: prints how many branches and addresses depended on a secret
-// quorate-under-valgrind portable|x86_64   under callgrind: one dump for a partial, one for an aggregation
-// quorate-under-valgrind rsa               under callgrind: one dump for an exponentiation, one for 16 RSA partials
+// quorate-under-valgrind secrets|leak      under memcheck: prints how many branches and addresses
+//                                          depended on a secret
+// quorate-under-valgrind portable|x86_64   under callgrind: one dump for a partial, one for an
+//                                          aggregation
+// quorate-under-valgrind rsa               under callgrind: one dump for an exponentiation, one for
+//                                          16 RSA partials
 //
-// All randomness is marked as undefined, so memcheck follows it into polynomials, shares, nonces and partials, through our code
-// and libsodium's. What may be known of it is marked as defined again, here and nowhere else.
+// All randomness is marked as undefined, so memcheck follows it into polynomials, shares, nonces
+// and partials, through our code and libsodium's. What may be known of it is marked as defined
+// again, here and nowhere else.
 
 #include <sodium.h>
 #include <valgrind/callgrind.h>
@@ -45,7 +49,8 @@ int __wrap_sodium_memcmp(const void* a, const void* b, std::size_t size) {
   return published(__real_sodium_memcmp(a, b, size));
 }
 
-// Its multiple of B. At its end libsodium asks whether that is the identity: one branch, and no more, is excused.
+// Its multiple of B. At its end libsodium asks whether that is the identity: one branch, and no
+// more, is excused.
 int __wrap_crypto_scalarmult_ed25519_base_noclamp(unsigned char* point,
                                                   const unsigned char* scalar) {
   const unsigned before = VALGRIND_COUNT_ERRORS;

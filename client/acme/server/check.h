@@ -1,5 +1,5 @@
-// Whether nodes would take the front end's orders. Their descriptions don't say that, so they are asked
-// to stamp an order that nobody goes on with.
+// Whether nodes would take the front end's orders. Their descriptions don't say that, so they are
+// asked to stamp an order that nobody goes on with.
 
 #pragma once
 

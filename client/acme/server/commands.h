@@ -1,4 +1,5 @@
-// The commands of `quorate-acme`: docs/reference/commands/quorate-acme.md. Only run_server() prints.
+// The commands of `quorate-acme`: docs/reference/commands/quorate-acme.md. Only run_server()
+// prints.
 
 #pragma once
 

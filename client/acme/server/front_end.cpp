@@ -141,7 +141,8 @@ class FrontEnd::Parts final : public net::Service {
   void perform(const WakeAt& /*action*/) {}
   void perform(const Log& action) { listener_.log(action); }
 
-  // A stored order may name a root that acme.toml has lost. Any home then says that it knows nothing.
+  // A stored order may name a root that acme.toml has lost. Any home then says that it knows
+  // nothing.
   ManagedHome& home_of(const std::string& root) {
     const auto found = std::ranges::find_if(homes_, [&](const ManagedHome& home) {
       return std::ranges::count(home.duties.roots, root) > 0;

@@ -1,5 +1,5 @@
-// The running front end: HTTP and the nodes' connections on the caller's loop, the core and its disk on a
-// second thread, and one more for each client home.
+// The running front end: HTTP and the nodes' connections on the caller's loop, the core and its
+// disk on a second thread, and one more for each client home.
 //
 //   QUORATE_TRY(const auto front_end, FrontEnd::open(io, config, folder, listener));
 //   io.run();                                 one thread, from which all of this is called

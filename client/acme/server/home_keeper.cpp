@@ -117,8 +117,8 @@ void HomeRefresher::run() {
   }
 }
 
-// Each pass connects anew, as a command does. Its loop does not run between passes, so it would take
-// a node that has restarted meanwhile for one that is down.
+// Each pass connects anew, as a command does. Its loop does not run between passes, so it would
+// take a node that has restarted meanwhile for one that is down.
 bool HomeRefresher::make_pass(const Pass& pass) {
   CommandResult<Client> client = Client::open({duties_.home, keeper_timeout_s, {}, {}}, *this);
   CommandResult<rpc::NodeConnections*> quorum = nullptr;

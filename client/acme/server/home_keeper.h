@@ -1,6 +1,7 @@
-// Keeps one client home up to date, on a thread of its own, with the operations that commands use: it
-// pins and follows roots, follows the nodes' cards, carries hand-overs, fetches chains and revocation
-// lists, stores proofs against liars, and renews the front end's certificate. No order waits for any of it.
+// Keeps one client home up to date, on a thread of its own, with the operations that commands use:
+// it pins and follows roots, follows the nodes' cards, carries hand-overs, fetches chains and
+// revocation lists, stores proofs against liars, and renews the front end's certificate. No order
+// waits for any of it.
 
 #pragma once
 

@@ -9,8 +9,8 @@
 namespace quorate::front_end {
 namespace {
 
-// A node reads 64 open asks of a connection, and may keep no more nonce pairs for one client. The rest
-// is left for stamps.
+// A node reads 64 open asks of a connection, and may keep no more nonce pairs for one client. The
+// rest is left for stamps.
 constexpr std::size_t signings_at_once = 48;
 
 rpc::Link* link_to(const rpc::NodeConnections& quorum, const NodeKey& node) {

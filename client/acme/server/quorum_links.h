@@ -1,5 +1,6 @@
-// Performs the core's asks at the nodes of one client home, on the server's loop. There are two lasting
-// connections to each node: one for stamps and signatures, and one for validations, which are slow.
+// Performs the core's asks at the nodes of one client home, on the server's loop. There are two
+// lasting connections to each node: one for stamps and signatures, and one for validations, which
+// are slow.
 
 #pragma once
 

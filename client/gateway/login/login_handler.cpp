@@ -102,7 +102,8 @@ Result<std::string> LoginHandler::identity_at(const Site& site, const Request& r
 
 std::variant<Answer, Waiter> LoginHandler::greet(const Site& site, const Request& request,
                                                  Moment now) {
-  // Sent here by a proxy that does so with everybody. 200 would look like the page that it asked for.
+  // Sent here by a proxy that does so with everybody. 200 would look like the page that it asked
+  // for.
   if (!request.query.empty() && !request.is_for_a_person()) {
     return Answer{401,
                   "text/plain; charset=utf-8",

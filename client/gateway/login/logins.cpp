@@ -120,8 +120,8 @@ Result<std::uint64_t> Logins::returned(const std::string& browser, const std::st
 
 // The provider sends the browser back without a code.
 void Logins::on_error(std::uint64_t id, Login& login, const std::string& error, Moment now) {
-  // A provider that would have to show something has many names for that, and one that does not know
-  // `prompt` answers with others.
+  // A provider that would have to show something has many names for that, and one that does not
+  // know `prompt` answers with others.
   if (login.prompt == Prompt::silent && error != "access_denied") {
     login.prompt = Prompt::usual;
     send_away(id, login, now);

@@ -169,7 +169,8 @@ class Logins {
   Result<std::uint64_t> returned(const std::string& browser, const std::string& old_cookie,
                                  const Site& site, std::string_view query, Moment now);
 
-  // For a provider's answer that was used before: where that login of this person led. Empty: unknown.
+  // For a provider's answer that was used before: where that login of this person led. Empty:
+  // unknown.
   std::string destination_of(std::string_view query, const Session& session) const;
 
   // None where it is not this browser's, or over.

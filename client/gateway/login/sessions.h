@@ -69,7 +69,8 @@ class Sessions {
   gateway::Memory& memory_;
 };
 
-// For whoever does not own the memory: each call is a batch of its own, and durable when it returns.
+// For whoever does not own the memory: each call is a batch of its own, and durable when it
+// returns.
 class SessionStore {
  public:
   using WithMemory = std::function<Status(const std::function<Status(gateway::Memory&)>&)>;

@@ -1,5 +1,5 @@
-// Root works in the service's folders only as the service's user. It would otherwise leave files that
-// the service can't read, and follow links that a thief of the gateway has laid.
+// Root works in the service's folders only as the service's user. It would otherwise leave files
+// that the service can't read, and follow links that a thief of the gateway has laid.
 
 #pragma once
 

@@ -97,8 +97,8 @@ class Gateway final : public net::Service {
   // From any other thread. `stopping`.
   Status with_memory(const std::function<Status(Memory&)>& task);
 
-  // For whoever holds an attestation that nobody has shown yet, as the login pages do. `on_verdict` is
-  // called on the judging thread, or at once where too many wait.
+  // For whoever holds an attestation that nobody has shown yet, as the login pages do. `on_verdict`
+  // is called on the judging thread, or at once where too many wait.
   void judge(Question question, VerdictCallback on_verdict);
 
   // Answers what waits; later questions are told 503. Returns when the thread has ended.

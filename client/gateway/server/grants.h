@@ -1,5 +1,5 @@
-// For `quorate-gateway check`: which of the nodes' profiles open each route. The gateway never compares
-// a statement's profile, so every profile that has the audience and the permission does.
+// For `quorate-gateway check`: which of the nodes' profiles open each route. The gateway never
+// compares a statement's profile, so every profile that has the audience and the permission does.
 
 #pragma once
 

@@ -177,7 +177,8 @@ Status Refresher::fetch_batch(const statement::Hash& hash, TrustUpdates& update)
   return Done{};
 }
 
-// One failure ends the look for its root: a server that hangs must not cost a timeout for each batch.
+// One failure ends the look for its root: a server that hangs must not cost a timeout for each
+// batch.
 void Refresher::poll_batches(TrustUpdates& update) {
   std::set<statement::RootId> failed;
   std::string reason;

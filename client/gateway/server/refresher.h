@@ -1,6 +1,6 @@
-// Keeps a gateway's TrustState fresh without a restart: reads the policy, and follows the trust folder
-// on disk or on a web server (docs/protocol/lists-and-bundles.md). With `[trust] quorum` it first has
-// the nodes bring that home's folder up to date.
+// Keeps a gateway's TrustState fresh without a restart: reads the policy, and follows the trust
+// folder on disk or on a web server (docs/protocol/lists-and-bundles.md). With `[trust] quorum` it
+// first has the nodes bring that home's folder up to date.
 //
 //   Refresher refresher(config, folder, log);
 //   QUORATE_TRY(auto state, refresher.begin(memory));         before the gateway listens

@@ -94,7 +94,8 @@ std::optional<Wiped> wrapped_base64(std::string_view text, std::size_t bytes) {
   return decoded;
 }
 
-// Anywhere, not only where a line begins: Nix ends its files without a line feed, so `cat` joins them.
+// Anywhere, not only where a line begins: Nix ends its files without a line feed, so `cat` joins
+// them.
 void find_nix(std::string_view text, Finds& finds) {
   for (std::size_t at = text.find(':'); at != nowhere; at = text.find(':')) {
     std::string_view name = text.substr(0, at);

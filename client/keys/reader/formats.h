@@ -1,5 +1,5 @@
-// One reader for each format, of the bytes inside its armour or base64, and what they all say alike.
-// Errors are those of key_file.h and exchange.h, without the file's name.
+// One reader for each format, of the bytes inside its armour or base64, and what they all say
+// alike. Errors are those of key_file.h and exchange.h, without the file's name.
 
 #pragma once
 

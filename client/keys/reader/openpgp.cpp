@@ -177,7 +177,8 @@ Result<Wiped> rsa_numbers_of(ByteView packet) {
 Result<Wiped> open_packet(const Listed& key, const Passphrase& passphrase) {
   const bool is_protected = key.is(rnp_key_is_protected);
   if (is_protected && !passphrase) return locked(passphrase);
-  // Also where there is no protection: then librnp writes the packet anew, with the shortest header.
+  // Also where there is no protection: then librnp writes the packet anew, with the shortest
+  // header.
   if (rnp_key_unprotect(key.handle.get(), passphrase ? passphrase->expose_text().data() : "") !=
       RNP_SUCCESS) {
     return is_protected ? locked(passphrase) : damaged("its checksum is wrong");

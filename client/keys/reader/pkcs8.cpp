@@ -1,6 +1,6 @@
 // RFC 5958 and RFC 8410, by OpenSSL's ASN.1 and ciphers. Not by its decoder of keys: that of 3.0
-// refuses version 2, which has the public key in it, and pays whatever the passphrase is said to cost.
-// RSA keys come in PKCS#1, too.
+// refuses version 2, which has the public key in it, and pays whatever the passphrase is said to
+// cost. RSA keys come in PKCS#1, too.
 
 #include <openssl/core_names.h>
 #include <openssl/evp.h>

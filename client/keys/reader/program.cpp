@@ -1,4 +1,5 @@
-// quorate-read-key FILE CHOICE [rsa | openpgp-rsa]: started by keys::read_key_file(), and speaks as exchange.h says.
+// quorate-read-key FILE CHOICE [rsa | openpgp-rsa]: started by keys::read_key_file(), and speaks as
+// exchange.h says.
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -79,7 +80,8 @@ int main(int count, char** words) {
                  "secret, and so only into a pipe, never to a terminal or a file.\n";
     return 2;
   }
-  // Debian's librnp logs places in its source, and has no switch for that. Our words go by the pipe.
+  // Debian's librnp logs places in its source, and has no switch for that. Our words go by the
+  // pipe.
   const quorate::OpenFile silence(::open("/dev/null", O_WRONLY));
   ::dup2(silence.number(), STDERR_FILENO);
   const quorate::Status is_sent = answer_in_mode(mode, words[1], words[2]);

@@ -1,7 +1,7 @@
 // `quorate access`: gets a person past a site's gateway, with the word of each of their quorums.
 //
-// The audience is the site that the person typed, and the site has no say in the statement. So a site
-// that lies obtains at most an attestation for itself.
+// The audience is the site that the person typed, and the site has no say in the statement. So a
+// site that lies obtains at most an attestation for itself.
 
 #pragma once
 

@@ -21,8 +21,8 @@ CommandResult<Done> install_for_git(const AccessTarget& target, const std::strin
   return Done{};
 }
 
-// Without `final`, an alias further down would be missed. There is no token such as %r, through which
-// a git URL could add arguments.
+// Without `final`, an alias further down would be missed. There is no token such as %r, through
+// which a git URL could add arguments.
 CommandResult<Done> install_for_ssh(const AccessTarget& target, const std::string& command,
                                     const Path& key, const Observer& observer) {
   if ((command + key.string()).find_first_of("%\"\\$\r\n") != std::string::npos)

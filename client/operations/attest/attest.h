@@ -9,7 +9,8 @@
 
 namespace quorate::operations {
 
-// Empty texts are left out of the statement, or filled in from the nodes' profile and the requester's key.
+// Empty texts are left out of the statement, or filled in from the nodes' profile and the
+// requester's key.
 struct AttestParams {
   PolicyFile policy;
   std::vector<std::string> audience;
@@ -32,7 +33,8 @@ struct AttestationDraft {
   attestation::Envelope envelope;
   std::vector<std::string> vouched = {};  // people whose signatures were just added
 };
-// Asks no quorum to sign. The people whose keys are here add their signatures to a `begun` statement.
+// Asks no quorum to sign. The people whose keys are here add their signatures to a `begun`
+// statement.
 CommandResult<AttestationDraft> draft_attestation(const ClientOptions& options,
                                                   const attestation::Policy& policy,
                                                   const AttestParams& params);

@@ -17,8 +17,9 @@ struct PolicyFile {
   std::optional<Path> bundle;  // a newer one than the home holds
 };
 
-// The bundles and lists that a gateway would use: those of this home, which also takes `policy.bundle`.
-// Fails if the home follows no chain, if that bundle does not continue it, or if the newest has expired.
+// The bundles and lists that a gateway would use: those of this home, which also takes
+// `policy.bundle`. Fails if the home follows no chain, if that bundle does not continue it, or if
+// the newest has expired.
 CommandResult<home::TrustStore> trust_for(const PolicyFile& policy, const ClientOptions& options);
 
 struct LoadedPolicy {

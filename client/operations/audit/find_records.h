@@ -32,7 +32,8 @@ CommandResult<StoredStatement> fetch_statement(Client& client, const std::string
 
 // Whom `--who` means: any name that leads to a person (client/revocation/persons.h), or their card.
 
-// The name on the person's card in that file. None if it is no such file, or could be a name itself.
+// The name on the person's card in that file. None if it is no such file, or could be a name
+// itself.
 std::optional<std::string> name_on_card(const std::string& typed);
 
 // What verdicts may call the people whom the text could mean. It warns if those are several.

@@ -47,7 +47,8 @@ enum class PullTime {
   unlimited,  // each answer is awaited for the client's timeout
   limited,    // all pages together get that time
 };
-// Only an audit has the checkpoints cosigned, notes the time of a pull that found nothing, and indexes.
+// Only an audit has the checkpoints cosigned, notes the time of a pull that found nothing, and
+// indexes.
 enum class PullFor { audit, search };
 
 // Fetches the new records of each ledger. A damaged copy is a problem of that node alone.
@@ -112,16 +113,19 @@ struct LedgerCopies {
 };
 // Whatever --nodes says. Those of former nodes come first.
 LedgerCopies all_ledger_copies(const Client& client);
-// Reads all records, and takes the copies for damaged in which they are not those that the node signed.
+// Reads all records, and takes the copies for damaged in which they are not those that the node
+// signed.
 void check_all_records(LedgerCopies& copies);
 
-// open_ledger_copies(), and without --nodes also the copies of nodes that are not in the roster any more.
+// open_ledger_copies(), and without --nodes also the copies of nodes that are not in the roster any
+// more.
 CommandResult<std::vector<audit::LedgerCopy>> open_with_former(const Client& client);
 // Whose ledger one of those is.
 audit::Node owner_of(const audit::LedgerCopy& ledger_copy, const home::Roster& roster);
 
-// Reads from the copies of the ledgers the records that a search needs, by their indexes. If one copy can
-// have no index, as in a read-only home, it reads all records of all copies, with the same result.
+// Reads from the copies of the ledgers the records that a search needs, by their indexes. If one
+// copy can have no index, as in a read-only home, it reads all records of all copies, with the same
+// result.
 
 // Brings the copy's index up to date, and reports its progress. Fails as index::Index::open() does.
 Result<index::Index> open_index(const Client& client, const audit::LedgerCopy& ledger_copy);
@@ -143,8 +147,8 @@ class RecordReader {
   // If not, nothing has checked the records against the copies' checkpoints.
   bool is_indexed() const { return !chosen_.empty(); }
 
-  // Calls `on_record` for the chosen records of one of the copies, in order, and perhaps for more. It skips a
-  // leaf that does not decode, which verifying reports. Fails with `io` and `malformed`.
+  // Calls `on_record` for the chosen records of one of the copies, in order, and perhaps for more.
+  // It skips a leaf that does not decode, which verifying reports. Fails with `io` and `malformed`.
   using Take = std::function<void(const ReadRecord&, const audit::Texts&)>;
   Status read(const audit::LedgerCopy& copy, const Take& on_record) const;
 

@@ -1,4 +1,5 @@
-// Pulling: all ledgers at once, several pages of each in flight, then every node's checkpoint to every other.
+// Pulling: all ledgers at once, several pages of each in flight, then every node's checkpoint to
+// every other.
 
 #include <fcntl.h>
 

@@ -66,8 +66,8 @@ Status check_is_statement_of(const Client& client, const Traced& traced, ByteVie
   return fail(Code::order_invalid, "it is for another certificate");
 }
 
-// A node can write any evidence into its ledger. So that counts only if the traced certificate follows
-// from it, and all its signatures verify.
+// A node can write any evidence into its ledger. So that counts only if the traced certificate
+// follows from it, and all its signatures verify.
 Status add_order(const Client& client, const Traced& traced, const ledger::Verdict& verdict,
                  const audit::Texts& texts, std::optional<TracedOrder>& order) {
   if (verdict.evidence.size() != 1) return Done{};
@@ -309,7 +309,8 @@ CommandResult<Traced> attribute_x509(Traced traced,
       "certificates from an issuing CA are in no ledger: trace the certificate of that CA");
 }
 
-// Finds the root that signed a release, an X.509 certificate or a CRL. Fails if none of `roots` did.
+// Finds the root that signed a release, an X.509 certificate or a CRL. Fails if none of `roots`
+// did.
 CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::EpochRecord>& roots) {
   if (traced.x509_statement || !traced.x509_document.empty())
     return attribute_x509(std::move(traced), roots);

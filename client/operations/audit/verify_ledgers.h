@@ -33,8 +33,8 @@ struct Verification {
   std::vector<ExplainedFinding> explained = {};
 };
 
-// Checks each copy by itself, then all against each other. What is wrong is a finding, not an error.
-// Fails with `io` where the copies' disk has no room for temporary files.
+// Checks each copy by itself, then all against each other. What is wrong is a finding, not an
+// error. Fails with `io` where the copies' disk has no room for temporary files.
 CommandResult<Verification> verify_ledgers(const Client& client);
 
 // Marks findings of verify_ledgers() as explained, and takes that back. Asks no node.
@@ -45,8 +45,8 @@ struct ExplainParams {
   std::string who;
 };
 
-// Verifies the ledgers first. Fails with `usage`, and stores nothing, unless every id names exactly one
-// finding that can be explained.
+// Verifies the ledgers first. Fails with `usage`, and stores nothing, unless every id names exactly
+// one finding that can be explained.
 CommandResult<std::vector<ExplainedFinding>> explain_findings(const Client& client,
                                                               const ExplainParams& params);
 
@@ -56,7 +56,8 @@ CommandResult<std::vector<std::string>> undo_explanations(const Client& client,
 
 // Which nodes held each root in each epoch. An auditor needs this to count approvals offline.
 
-// By root id, where the nodes could not give all ceremony certificates: the epoch back to which they could.
+// By root id, where the nodes could not give all ceremony certificates: the epoch back to which
+// they could.
 using TracedFrom = std::map<ByteArray<32>, std::uint64_t>;
 
 // Pins and updates the roots that these nodes describe, and fetches the ceremony certificates of

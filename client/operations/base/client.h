@@ -24,7 +24,8 @@
 
 namespace quorate::operations {
 
-// How an operation talks to its caller while it runs. Operations never print and never read a terminal:
+// How an operation talks to its caller while it runs. Operations never print and never read a
+// terminal:
 // `quorate` passes its console, and a service or a test passes an observer of its own.
 
 // Something that a person has to read and agree to before the operation goes on.
@@ -51,11 +52,13 @@ class Observer {
   // Which nodes don't know this client, whenever that changes. It may be the cause of a failure
   // that follows: see for_newcomer().
   virtual void unknown_at(const rpc::Unknown& /*unknown*/) const {}
-  // Fails with `usage` where nobody can be asked, and with `approval_missing` where the answer is no.
+  // Fails with `usage` where nobody can be asked, and with `approval_missing` where the answer is
+  // no.
   virtual CommandResult<Done> confirm(const Question& question) const = 0;
 };
 
-// For steps whose messages would only confuse. It confirms what was agreed to in advance, and no more.
+// For steps whose messages would only confuse. It confirms what was agreed to in advance, and no
+// more.
 class QuietObserver final : public Observer {
  public:
   void progress(std::string_view /*line*/) const override {}
@@ -75,7 +78,8 @@ struct ClientOptions {
   double timeout_s = 10;
   std::vector<std::string> nodes;  // empty: all of the roster
   std::optional<Path> record;      // a new file for the coordinator's events
-  // Whether the caller shows the nodes' signed approvals to anybody. If not, their receipts will do.
+  // Whether the caller shows the nodes' signed approvals to anybody. If not, their receipts will
+  // do.
   bool hands_verdicts_on = true;
   bool is_brief = false;                                     // see Link::be_brief()
   std::shared_ptr<const ed25519::SigningKey> identity = {};  // in the place of the home's
@@ -93,7 +97,8 @@ class Client {
   Client& operator=(const Client&) = delete;
   ~Client() = default;
 
-  // Fails with `usage` if `options.nodes` names a node that the roster lacks. `observer` must outlive the client.
+  // Fails with `usage` if `options.nodes` names a node that the roster lacks. `observer` must
+  // outlive the client.
   static CommandResult<Client> open(const ClientOptions& options, const Observer& observer);
 
   const home::Home& home() const { return home_; }
@@ -111,13 +116,14 @@ class Client {
   // Begins to connect to the nodes of --nodes, or all, when first called.
   CommandResult<rpc::NodeConnections*> quorum();
 
-  // The pinned root. On first use it pins what a threshold of its members agree on, in one round trip.
+  // The pinned root. On first use it pins what a threshold of its members agree on, in one round
+  // trip.
   CommandResult<ceremony::EpochRecord> root(const std::string& name);
 
-  // The name of the root to use where the command line names none: the home's default, else the only
-  // root of that purpose (statement::purpose()). An old root and its agreed successor count as one.
-  // Else `usage`, with the roots to choose from. It asks the nodes only if there is no default and not
-  // exactly one such root is pinned. Take the record from root().
+  // The name of the root to use where the command line names none: the home's default, else the
+  // only root of that purpose (statement::purpose()). An old root and its agreed successor count as
+  // one. Else `usage`, with the roots to choose from. It asks the nodes only if there is no default
+  // and not exactly one such root is pinned. Take the record from root().
   CommandResult<std::string> default_root(std::string_view purpose);
 
   // For `quorate login`: that the nodes don't know this client is no cause of a failure.
@@ -132,7 +138,8 @@ class Client {
   // The same for every root that is pinned, or that its members agree on. This, newest_root() and
   // survey() also learn from the nodes' cards, and bring each node the cards that it lacks.
   CommandResult<Done> learn_roots(const std::vector<rpc::NodeDescription>& answers);
-  // For a caller that found no root to use. Fails if a wanted one has members that the roster lacks.
+  // For a caller that found no root to use. Fails if a wanted one has members that the roster
+  // lacks.
   CommandResult<Done> check_roster_has(
       const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
       const std::vector<rpc::NodeDescription>& answers) const;
@@ -150,7 +157,8 @@ class Client {
   CommandResult<std::vector<ceremony::EpochRecord>> roots() const;
   bool is_imported(const std::string& name) const;
 
-  // What each node said of its files when roots were last learned from it, without the groups' members.
+  // What each node said of its files when roots were last learned from it, without the groups'
+  // members.
   const std::map<ed25519::Point, wire::Details>& node_details() const { return details_; }
   void note_details(const std::vector<rpc::NodeDescription>& answers);
   // By those: whether a threshold of its members follow the root, and the pinned root that they do.

@@ -40,7 +40,8 @@ struct CommandError {
   std::string file = {};  // a file that the next step needs
 };
 
-// `record 17 of its ledger`, or why the verdict is not valid. Empty for a refusal that was only counted.
+// `record 17 of its ledger`, or why the verdict is not valid. Empty for a refusal that was only
+// counted.
 std::string formatted(const signing::ReportedVerdict& verdict);
 
 // `refused: the reason`
@@ -50,7 +51,8 @@ std::string formatted(const NodeOutcome& node);
 // `what`, and their lines don't repeat it.
 CommandError with_reason_first(CommandError error);
 
-// For advice: where a page such as "docs/use/revoke.md" is installed, or else that path in a checkout.
+// For advice: where a page such as "docs/use/revoke.md" is installed, or else that path in a
+// checkout.
 std::string manual_page(const std::string& page);
 
 Exit exit_of(Code code);

@@ -151,7 +151,8 @@ class RosterEdit {
  private:
   explicit RosterEdit(home::Home home) : home_(std::move(home)) {}
 
-  // Name, address and cosigner are only the entry's word, so they must not win it more than one place.
+  // Name, address and cosigner are only the entry's word, so they must not win it more than one
+  // place.
   CommandResult<Done> free_capacity(const RosterNode& node, Clash clash, const std::string& file) {
     const home::Roster before = roster();
     std::vector<const RosterNode*> displaced;
@@ -201,8 +202,8 @@ CommandResult<RosterEdit> edit_for(const home::Home& home, const RosterAddition&
   return RosterEdit::make(home, quorum);
 }
 
-// Each node is a vote, and what one operator sends must not bring him several, nor speak for others.
-// Anybody can write a file that looks like a roster.
+// Each node is a vote, and what one operator sends must not bring him several, nor speak for
+// others. Anybody can write a file that looks like a roster.
 CommandResult<Done> check_one_change(const RosterEdit& edit, const RosterAddition& addition,
                                      const NodeEntries& entries) {
   if (entries.is_roster && addition.trusts_rosters) return Done{};

@@ -49,21 +49,24 @@ struct RosterChange {
 
 // Writes all or nothing, makes the roster if there is none, and keeps its comments. Another address
 // for the same node is no clash. Fails with `usage` for a clash, and for another quorum's card.
-// An entry replaces at most one node. A file adds or changes at most one node, unless it alone makes a
-// new roster, or is a roster that is trusted. Changes that the nodes' own cards make don't count.
+// An entry replaces at most one node. A file adds or changes at most one node, unless it alone
+// makes a new roster, or is a roster that is trusted. Changes that the nodes' own cards make don't
+// count.
 CommandResult<std::vector<RosterChange>> add_to_roster(const home::Home& home,
                                                        const RosterAddition& addition);
-// The same for a client that is open: its roster() has the nodes afterwards, and it connects to them.
+// The same for a client that is open: its roster() has the nodes afterwards, and it connects to
+// them.
 CommandResult<std::vector<RosterChange>> add_nodes(Client& client, const RosterAddition& addition);
 
 // Also forgets what was learned of them. They are not learned again; add_to_roster() takes them.
-// Learned nodes that have a vote are written down; fails with `usage` if one clashes with another node.
+// Learned nodes that have a vote are written down; fails with `usage` if one clashes with another
+// node.
 CommandResult<std::vector<RosterChange>> remove_from_roster(const home::Home& home,
                                                             const std::vector<std::string>& names);
 
-// Asks the nodes which cards they pass on, and brings each those that it lacks: `cards`, and the other
-// nodes' own. Call it when a root has new members. Returns the names of the nodes that did not answer;
-// the next `quorate status`, or the timer, brings them theirs.
+// Asks the nodes which cards they pass on, and brings each those that it lacks: `cards`, and the
+// other nodes' own. Call it when a root has new members. Returns the names of the nodes that did
+// not answer; the next `quorate status`, or the timer, brings them theirs.
 std::vector<std::string> bring_cards(Client& client, std::span<const encoding::Signed> cards = {});
 
 }  // namespace quorate::operations

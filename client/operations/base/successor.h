@@ -1,5 +1,5 @@
-// Which root replaces which. Each operator says that for his own node, so a client acts only on what
-// a threshold of the old root's members say alike.
+// Which root replaces which. Each operator says that for his own node, so a client acts only on
+// what a threshold of the old root's members say alike.
 
 #pragma once
 

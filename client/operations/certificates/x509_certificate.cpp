@@ -111,8 +111,9 @@ bool is_refused_with(const CommandError& error, std::string_view phrase) {
   });
 }
 
-// A CSR for both usages nearly always has one of its hosts as its common name, and most profiles give
-// a client no common name. Only the nodes know theirs, so they are asked once more, without it.
+// A CSR for both usages nearly always has one of its hosts as its common name, and most profiles
+// give a client no common name. Only the nodes know theirs, so they are asked once more, without
+// it.
 std::optional<x509::Leaf> without_common_name(const statement::Statement& statement,
                                               const CommandError& refusal) {
   const auto* leaf = std::get_if<x509::Leaf>(&statement.body);

@@ -28,16 +28,18 @@ struct NewKeyParams {
 };
 
 // Writes the certificate to `target`, in the format of its ending; with `request.save` that is the
-// request's file. An applicant with a scope is an issuing CA. For one without a key, a key is made. It
-// goes into a PKCS#12 file, and beside any other target as NAME.key.
+// request's file. An applicant with a scope is an issuing CA. For one without a key, a key is made.
+// It goes into a PKCS#12 file, and beside any other target as NAME.key.
 CommandResult<SigningResult> issue_x509(Client& client, const X509Params& params,
                                         x509::Applicant applicant, const Path& target,
                                         const NewKeyParams& new_key = {});
 
-// Writes a holder's certificate in the format that the file's ending promises, and explains refusals.
+// Writes a holder's certificate in the format that the file's ending promises, and explains
+// refusals.
 
 enum class X509Format { pem, der, pkcs7, pkcs12 };
-// PEM unless the ending promises another. Fails with `usage` if it promises one that is not written.
+// PEM unless the ending promises another. Fails with `usage` if it promises one that is not
+// written.
 CommandResult<X509Format> x509_format_of(const Path& target);
 // The same where the private key is not at hand, which rules PKCS#12 out.
 CommandResult<X509Format> x509_format_without_key(const Path& target);
@@ -45,7 +47,8 @@ CommandResult<X509Format> x509_format_without_key(const Path& target);
 // With the chain, where the format has room for it. Not for PKCS#12.
 CommandResult<Signed> write_x509(Client& client, Signed result, Overwrite overwrite);
 
-// Adds the flag of `x509-cert` that asks for less, where the nodes have refused a part of this leaf.
+// Adds the flag of `x509-cert` that asks for less, where the nodes have refused a part of this
+// leaf.
 CommandError with_x509_advice(CommandError error, const statement::Statement& statement);
 
 }  // namespace quorate::operations

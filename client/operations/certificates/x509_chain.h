@@ -1,5 +1,5 @@
-// A root that others know by another certificate than its self-signed one: an imported CA, or one under
-// a parent. The root's nodes keep that chain for clients.
+// A root that others know by another certificate than its self-signed one: an imported CA, or one
+// under a parent. The root's nodes keep that chain for clients.
 //
 //   request_parent()  ->  the parent signs the CSR  ->  set_x509_chain()
 //   fit_to_chain()  ->  the root signs a certificate  ->  chain_behind()
@@ -27,13 +27,14 @@ CommandResult<statement::Statement> fit_to_chain(Client& client,
                                                  const ceremony::EpochRecord& record,
                                                  statement::Statement statement);
 
-// A renewal lasts as long as the old certificate was meant to. So FILE.lifetime keeps that beside one
-// that was shortened. It is removed, if `granted` is what was `wanted`.
+// A renewal lasts as long as the old certificate was meant to. So FILE.lifetime keeps that beside
+// one that was shortened. It is removed, if `granted` is what was `wanted`.
 void remember_lifetime(const Observer& observer, const Path& file, const x509::Validity& wanted,
                        const x509::Validity& granted);
 x509::Validity wanted_validity(const Path& file, const x509::Validity& granted);
 
-// What belongs behind the certificate with this signature, in DER. Empty unless the root has a parent.
+// What belongs behind the certificate with this signature, in DER. Empty unless the root has a
+// parent.
 CommandResult<std::vector<Bytes>> chain_behind(Client& client, const ceremony::EpochRecord& record,
                                                const Signature& signature);
 // As write_out(), with the certificate and that chain as the artifact.
@@ -56,8 +57,9 @@ struct PublishedChain {
   ceremony::EpochRecord record;
   x509::Chain chain;
 };
-// Has the root sign the chain, and publishes it. A certificate that comes alone keeps the parents that
-// are held, if they issued it. Fails with `usage` unless the chain fits the root and is valid now.
+// Has the root sign the chain, and publishes it. A certificate that comes alone keeps the parents
+// that are held, if they issued it. Fails with `usage` unless the chain fits the root and is valid
+// now.
 CommandResult<PublishedChain> set_x509_chain(Client& client, const ceremony::EpochRecord& record,
                                              x509::Chain chain,
                                              const std::optional<Path>& administrator_key);

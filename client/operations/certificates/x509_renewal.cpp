@@ -115,7 +115,8 @@ class ReadOnlyLists final : public revocation::ListHome {
   home::TrustFolder folder_;
 };
 
-// To the nodes a renewal is a new certificate, so without this check a timer would undo a revocation.
+// To the nodes a renewal is a new certificate, so without this check a timer would undo a
+// revocation.
 CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& issuer,
                                    const Installed& old) {
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
@@ -161,7 +162,8 @@ CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& 
       "ask for a new one, with --name or --csr");
 }
 
-// With the owner and mode of `original`. A sandbox may forbid fchown(), even where it changes nothing.
+// With the owner and mode of `original`. A sandbox may forbid fchown(), even where it changes
+// nothing.
 Result<Path> stage_beside(const Path& original, std::string_view content) {
   Path staged = original.string() + ".renewed";
   QUORATE_CHECK(home::write_file(staged, content, 0600, home::Existing::replace));
@@ -231,8 +233,8 @@ CommandResult<std::uint64_t> renewal_time(const Observer& observer, const x509::
   return validity.valid_before - std::min(ahead_s, lifetime_s);
 }
 
-// Whether the chain in the file ends before its leaf, and the root has a longer one by now. The server
-// would otherwise go on sending the old one until the leaf is due.
+// Whether the chain in the file ends before its leaf, and the root has a longer one by now. The
+// server would otherwise go on sending the old one until the leaf is due.
 bool has_outdated_chain(Client& client, const Installed& old) {
   const x509::Chain sent{x509::certificates_behind(old.after)};
   if (sent.certificates.empty()) return false;
@@ -392,7 +394,8 @@ CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params
   QUORATE_TRY(const std::uint64_t due_s, renewal_time(client.observer(), validity, renewal.before));
   Renewal out{renewal.file, validity.valid_before, due_s};
   if (now_s() >= due_s || has_outdated_chain(client, old)) {
-    // Writing is tried first: what nodes sign counts as renewed in their metrics, and against their limits.
+    // Writing is tried first: what nodes sign counts as renewed in their metrics, and against their
+    // limits.
     if (!params.request.save) {
       QUORATE_TRY(const Path trial, stage_beside(old.file, ""));
       ::unlink(trial.c_str());

@@ -1,5 +1,5 @@
-// Replaces the holder's certificate in a file by a new one with the same key, subject, names and usages,
-// or fails and leaves the file.
+// Replaces the holder's certificate in a file by a new one with the same key, subject, names and
+// usages, or fails and leaves the file.
 //
 // The key stays, so one rename does it: wherever the process dies, key and certificate match.
 // FILE.then-due exists from before that rename until the command `then` has succeeded; while it
@@ -34,9 +34,9 @@ struct Renewal {
 using RenewalResult = std::variant<Renewal, SavedRequest>;
 
 // Asks no node while nothing is due. Refuses to renew a certificate that is revoked. If
-// `params.request.root` is empty, the root is the one that signed the old certificate, or its agreed
-// successor; if that can't sign, the old root is asked. A root that is named must be one of those two,
-// and the successor's time need not have come.
+// `params.request.root` is empty, the root is the one that signed the old certificate, or its
+// agreed successor; if that can't sign, the old root is asked. A root that is named must be one of
+// those two, and the successor's time need not have come.
 CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params,
                                         const RenewalParams& renewal);
 

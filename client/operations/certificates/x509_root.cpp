@@ -220,7 +220,8 @@ CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRec
                              " did not take the certificate: " + newest.error().message);
     }
   }
-  // Whoever fetches it is content with a threshold of answers, so one of any threshold must have it.
+  // Whoever fetches it is content with a threshold of answers, so one of any threshold must have
+  // it.
   const std::size_t threshold = record.members.threshold;
   const std::size_t needed = std::max(threshold, record.members.members.size() - threshold + 1);
   if (accepted_count >= needed) return Done{};

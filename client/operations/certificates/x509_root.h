@@ -30,7 +30,8 @@ struct CertifiedX509Root {
   x509::Ending real = {};  // of the certificate that clients have, which may be another
 };
 std::string format_certified(const CertifiedX509Root& root);
-// Fails with `shares_not_signed`: as `too_few` if those members are all out of reach, else as `refused`.
+// Fails with `shares_not_signed`: as `too_few` if those members are all out of reach, else as
+// `refused`.
 CommandResult<Done> check_all_shares_signed(const CertifiedX509Root& root);
 
 // For a request that a threshold has signed: has every other member sign it too, so that each share
@@ -52,7 +53,8 @@ CommandResult<X509RootResult> certify_x509_root(Client& client, const ceremony::
 // Adds the next step to an error about a root's own certificate, X.509 or OpenPGP.
 CommandError for_administrators(CommandError reason, const std::optional<Path>& output);
 
-// Sends such a certificate to the members. Fails with `too_few_nodes` unless t of them take it, and n - t + 1.
+// Sends such a certificate to the members. Fails with `too_few_nodes` unless t of them take it, and
+// n - t + 1.
 CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,
                                         std::string_view type, const Bytes& certificate);
 

@@ -101,7 +101,8 @@ CommandResult<Done> ChangeSession::check_enough_follow() const {
   return Unexpected(std::move(out));
 }
 
-// Nodes close connections that were idle while somebody read or edited; they open again by themselves.
+// Nodes close connections that were idle while somebody read or edited; they open again by
+// themselves.
 void ChangeSession::reconnect_after_pause() {
   if (now_s() > std::exchange(connected_s_, now_s()) + 60) quorum_.run_for(rpc::Milliseconds(2000));
 }
@@ -189,7 +190,8 @@ CommandResult<ChangeResult> ChangeSession::complete(const LoadedRequest& loaded)
       {statement::request_id(loaded.request.statement), names_in(entries), *std::move(outcome)});
 }
 
-// Only its own operator can make a node read a policy, so the others would keep a broken one waiting.
+// Only its own operator can make a node read a policy, so the others would keep a broken one
+// waiting.
 CommandResult<Done> ChangeSession::check_own_node_takes(const statement::Request& request) {
   reconnect_after_pause();
   QUORATE_TRY(const ssh::Sshsig signature, ssh::Sshsig::parse_blob(request.evidence.front().data));

@@ -30,8 +30,8 @@ using ChangeResults = std::vector<ChangeResult>;
 
 class ChangeSession {
  public:
-  // Carries changes between the nodes. Fails unless t members show this client theirs: one of those has
-  // each change that was ever confirmed. `client` outlives the session.
+  // Carries changes between the nodes. Fails unless t members show this client theirs: one of those
+  // has each change that was ever confirmed. `client` outlives the session.
   static CommandResult<std::unique_ptr<ChangeSession>> open(Client& client);
 
   Client& client() const { return client_; }
@@ -43,16 +43,17 @@ class ChangeSession {
   // Fails if too few members have answered all fetches so far.
   CommandResult<Done> check_enough_follow() const;
 
-  // Shows the difference, asks, and leaves the change with the nodes. Many drafts make several changes.
-  // If the same change waits already, this approves that one. Drafts that change nothing are only
-  // checked to be in force. Fails with `busy` if a head has changed since fetch_heads().
+  // Shows the difference, asks, and leaves the change with the nodes. Many drafts make several
+  // changes. If the same change waits already, this approves that one. Drafts that change nothing
+  // are only checked to be in force. Fails with `busy` if a head has changed since fetch_heads().
   CommandResult<ChangeResults> propose(changes::Entries drafts, const ProposalParams& params);
 
   struct Proposal {
     signing::PendingSummary summary;
     LoadedRequest loaded;  // without approvals
   };
-  // The changes in the inboxes whose request ids begin with `digits`. Without digits, the unsigned ones.
+  // The changes in the inboxes whose request ids begin with `digits`. Without digits, the unsigned
+  // ones.
   CommandResult<std::vector<Proposal>> proposals(const std::string& digits);
   // Asks nothing if the change is signed already, or is this operator's own.
   CommandResult<ChangeResult> approve(const Proposal& proposal, const ApprovalParams& params);

@@ -50,8 +50,8 @@ bool is_enrolled(const ClientOptions& options, const Token& token, const std::st
          std::ranges::count_if(client->node_details(), knows_it) >= root->members.threshold;
 }
 
-// The home keeps the signed claim. A node that has applied it no longer accepts the token, so after an
-// interrupted publication too few nodes may be left to sign it again.
+// The home keeps the signed claim. A node that has applied it no longer accepts the token, so after
+// an interrupted publication too few nodes may be left to sign it again.
 Path claim_file(const home::Home& home, const Token& token, const std::string& name) {
   return home.folder() / "claims" / (name + "." + to_hex(token.identity().public_key().bytes()));
 }
@@ -145,8 +145,9 @@ CommandResult<Done> fetch_ssh_files(Client& client, const ServerFiles& files) {
   return Done{};
 }
 
-// Empty for the home's default. With further X.509 roots, such as one for a mesh, there is no default
-// and `enroll` has no --root. The server then takes the root of `quorate setup tls`, or its successor.
+// Empty for the home's default. With further X.509 roots, such as one for a mesh, there is no
+// default and `enroll` has no --root. The server then takes the root of `quorate setup tls`, or its
+// successor.
 CommandResult<std::string> root_for_servers(Client& client) {
   if (client.default_root(x509::root_purpose)) return "";
   const Result<ceremony::EpochRecord> usual = client.known_roots().find("tls");
@@ -172,8 +173,8 @@ CommandResult<Done> fetch_tls_certificate(Client& client, const std::string& hos
   return Done{};
 }
 
-// sshd takes only the first of each setting. So ours would either be ignored, or shut out the users of
-// another CA and let in the keys of another KRL.
+// sshd takes only the first of each setting. So ours would either be ignored, or shut out the users
+// of another CA and let in the keys of another KRL.
 CommandResult<Done> check_sshd(const ServerFiles& files, bool may_be_unset) {
   QUORATE_CHECK(make_public_folder("/run/sshd"));  // missing while systemd listens in sshd's place
   const Result<std::string> settings = dev::run("/usr/sbin/sshd", {"-T"});

@@ -28,7 +28,8 @@ CommandResult<std::map<std::string, std::set<std::string>>> owners_of_keys(Clien
   return owners;
 }
 
-// The values of the entries that this operator's own `revoke` would make for the people among `added`.
+// The values of the entries that this operator's own `revoke` would make for the people among
+// `added`.
 CommandResult<std::set<std::string>> entries_of_people(
     const Client& client, const ListRoot& root,
     const std::vector<statement::RevocationEntry>& added) {
@@ -121,7 +122,8 @@ CommandResult<Done> check_bundle_is_new(Client& client, const std::string& id,
   if (stored_trust.newest_bundle() == nullptr ||
       stored_trust.newest_bundle()->contents.version < bundle.version)
     return Done{};
-  // A new home's chain begins with the newest bundle, so it can't tell whether an older one is void.
+  // A new home's chain begins with the newest bundle, so it can't tell whether an older one is
+  // void.
   if (bundle.version < stored_trust.chain()->links().front().contents.version)
     return rejection("already_signed",
                      "a later bundle than that of the request " + id + " is published",

@@ -15,12 +15,13 @@ struct AcceptedCeremonies {
 using Approval =
     std::variant<ApprovedAtNodes, ChangeResult, Completion, PublishedBundle, AcceptedCeremonies>;
 
-// Any request at the nodes, for anybody. One of those above fails with `pending` until it is signed.
+// Any request at the nodes, for anybody. One of those above fails with `pending` until it is
+// signed.
 CommandResult<Approval> approve_by_id(Client& client, const std::string& digits,
                                       const ApprovalParams& params);
 
-// Asks about each of those that wait for this operator, changes first, and then about the ceremonies
-// at their node. Goes on after one that fails or is not confirmed.
+// Asks about each of those that wait for this operator, changes first, and then about the
+// ceremonies at their node. Goes on after one that fails or is not confirmed.
 CommandResult<Done> approve_all(Client& client, const ApprovalParams& params,
                                 const std::function<void(const CommandResult<Approval>&)>& report);
 

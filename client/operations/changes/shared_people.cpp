@@ -76,7 +76,8 @@ CommandResult<ChangeResults> admit_export(ChangeSession& session, const AdmitPar
   return session.propose(*std::move(drafts), params.proposal);
 }
 
-// A new operator writes their timer's card too, and would get a second vote by calling it a person's.
+// A new operator writes their timer's card too, and would get a second vote by calling it a
+// person's.
 CommandResult<Done> check_one_new_operator(const changes::Entries& drafts,
                                            const changes::Heads& heads) {
   const changes::Attribute membership{changes::Field::group, changes::operators_group};

@@ -1,5 +1,6 @@
-// The secret with which invited servers claim their names. Its file has one line: the quorum's link, a
-// dot, and a seed in hex. The seed gives a client's identity, and an SSH key that approves claims.
+// The secret with which invited servers claim their names. Its file has one line: the quorum's
+// link, a dot, and a seed in hex. The seed gives a client's identity, and an SSH key that approves
+// claims.
 
 #pragma once
 

@@ -35,7 +35,8 @@ Status make_acme(const QuorumFolder& quorum_dir, const AcmeSetup& setup, const h
 Result<std::optional<AcmeSetup>> load_acme(const QuorumFolder& quorum_dir);
 
 // Both start what does not run, and return when it answers. They fail with `tool_failed`, `io` or
-// `timed_out`, and the message has the end of the log; with `usage` if the front end's port is taken.
+// `timed_out`, and the message has the end of the log; with `usage` if the front end's port is
+// taken.
 Result<LocalService> start_prober(const QuorumFolder& quorum_dir, const Progress& progress);
 // The front end and the renewer.
 Result<std::vector<LocalService>> start_front_end(const QuorumFolder& quorum_dir,

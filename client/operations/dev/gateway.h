@@ -1,5 +1,5 @@
-// What `dev up --gateway` adds: a second quorum, a person whom both know, and a gateway that demands
-// both. It is set up by the commands that people type.
+// What `dev up --gateway` adds: a second quorum, a person whom both know, and a gateway that
+// demands both. It is set up by the commands that people type.
 //
 //   D/partner/    the second quorum, laid out like D
 //   D/ann/        her home

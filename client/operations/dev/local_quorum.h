@@ -48,7 +48,8 @@ struct Params {
   std::string quorum = "dev";
 };
 
-// Nodes that are late, refuse, and stay away for a while, within the rules (docs/contributing/rude-quorum.md):
+// Nodes that are late, refuse, and stay away for a while, within the rules
+// (docs/contributing/rude-quorum.md):
 // for those who write clients. At most `unwell` of them are so at once that they can't sign.
 struct Rude {
   std::uint64_t seed;
@@ -108,8 +109,9 @@ Result<std::vector<LocalNode>> start(const QuorumFolder& quorum_dir,
 
 enum class WatchEnd { stop_requested, nodes_stopped };
 
-// Waits until `stop` is readable or all nodes, which this process has started, have ended. Reports the end
-// of each node and service. `tool_failed` if no node is left and one did not stop in good order.
+// Waits until `stop` is readable or all nodes, which this process has started, have ended. Reports
+// the end of each node and service. `tool_failed` if no node is left and one did not stop in good
+// order.
 Result<WatchEnd> watch(Running running, const OpenFile& stop, const Progress& report);
 
 // Stops every node that runs here, and waits until it has ended.

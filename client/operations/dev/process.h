@@ -32,7 +32,8 @@ Result<std::string> run(const Path& program, const std::vector<std::string>& arg
 Result<pid_t> start_in_background(const Path& program, const std::vector<std::string>& arguments,
                                   const Path& log);
 
-// Has ssh-keygen make the key NAME in the folder. Returns the line of NAME.pub as it goes into TOML:
+// Has ssh-keygen make the key NAME in the folder. Returns the line of NAME.pub as it goes into
+// TOML:
 // printable, and without quotes.
 Result<std::string> make_ssh_key(const Path& folder, const std::string& name);
 

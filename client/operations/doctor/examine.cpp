@@ -481,7 +481,8 @@ class Trials {
     return Done{};
   }
 
-  // Duties may be divided, so a home need not be allowed what it never had. And an option can name a profile.
+  // Duties may be divided, so a home need not be allowed what it never had. And an option can name
+  // a profile.
   void try_statement(const statement::Statement& statement, bool had_one,
                      std::optional<Code> excused) {
     Root* const root = find_root(statement.root_id);

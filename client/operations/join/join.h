@@ -1,5 +1,5 @@
-// Makes a home: its identity, a key, the roster and the defaults, and the card that operators admit.
-// All of it may be done again: what is there is kept.
+// Makes a home: its identity, a key, the roster and the defaults, and the card that operators
+// admit. All of it may be done again: what is there is kept.
 
 #pragma once
 
@@ -24,15 +24,17 @@ struct MadeHome {
   bool has_roster;  // now
 };
 
-// The folder (0700), the identity and the roster. Entries are added to a roster that is there; fails
-// with `usage`, and changes nothing, if it is another quorum's or says something else of a node.
+// The folder (0700), the identity and the roster. Entries are added to a roster that is there;
+// fails with `usage`, and changes nothing, if it is another quorum's or says something else of a
+// node.
 CommandResult<MadeHome> make_home(const HomeParams& params);
 
 // ~/.ssh/id_ed25519, whether it exists or not. Fails with `usage` where $HOME is not set.
 CommandResult<Path> usual_ssh_key();
 
-// Has ssh-keygen make an Ed25519 key, unless KEY.pub exists, and returns whether it did. The key has
-// no passphrase unless ssh-keygen may ask for one. Fails with `usage` if KEY exists without KEY.pub.
+// Has ssh-keygen make an Ed25519 key, unless KEY.pub exists, and returns whether it did. The key
+// has no passphrase unless ssh-keygen may ask for one. Fails with `usage` if KEY exists without
+// KEY.pub.
 CommandResult<bool> make_missing_key(const Path& key, const std::string& comment,
                                      bool may_prompt_passphrase);
 
@@ -61,9 +63,9 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer);
 
 // Changes a home's defaults to values that a person typed.
 
-// A key's file is named from the working directory, and must exist. One in the home is stored by its
-// name there, so that the home can be moved. Writes all changes or none, and returns the defaults as
-// they are then. Fails with `usage` for an unknown key or a wrong value.
+// A key's file is named from the working directory, and must exist. One in the home is stored by
+// its name there, so that the home can be moved. Writes all changes or none, and returns the
+// defaults as they are then. Fails with `usage` for an unknown key or a wrong value.
 CommandResult<home::Defaults> set_defaults(const home::Home& home,
                                            std::vector<home::DefaultChange> changes);
 

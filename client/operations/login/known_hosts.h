@@ -1,5 +1,6 @@
-// Makes a person's ssh trust the quorum's host CA, by adding its line to their known_hosts. A shell's
-// `>>` is not good enough: PowerShell writes UTF-16, and a missing line feed joins two lines.
+// Makes a person's ssh trust the quorum's host CA, by adding its line to their known_hosts. A
+// shell's `>>` is not good enough: PowerShell writes UTF-16, and a missing line feed joins two
+// lines.
 
 #pragma once
 
@@ -11,9 +12,9 @@
 
 namespace quorate::operations {
 
-// The `@cert-authority` lines of a file that `quorate setup roots` or `quorate root trust` wrote. Fails
-// with `usage` if it has none, or anything else but comments. Empty without a file. A quorum's link
-// may stand in the place of its name.
+// The `@cert-authority` lines of a file that `quorate setup roots` or `quorate root trust` wrote.
+// Fails with `usage` if it has none, or anything else but comments. Empty without a file. A
+// quorum's link may stand in the place of its name.
 CommandResult<std::vector<std::string>> read_host_authorities(const std::optional<Path>& file);
 
 struct SshFileAddition {
@@ -21,8 +22,8 @@ struct SshFileAddition {
   std::string text;  // to append; empty if the file has all lines already
 };
 
-// The file is ~/.ssh/known_hosts. Under WSL, it is the one beside the person's `key` if that lies in a
-// folder named .ssh, which may be Windows' own.
+// The file is ~/.ssh/known_hosts. Under WSL, it is the one beside the person's `key` if that lies
+// in a folder named .ssh, which may be Windows' own.
 CommandResult<SshFileAddition> plan_known_hosts(const std::vector<std::string>& authorities,
                                                 const Path& key);
 

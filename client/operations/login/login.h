@@ -1,9 +1,9 @@
-// Logs a person in at the company's identity provider, and gets them an SSH certificate. No operator
-// has to know the person: the nodes name the provider, and judge its ID token.
+// Logs a person in at the company's identity provider, and gets them an SSH certificate. No
+// operator has to know the person: the nodes name the provider, and judge its ID token.
 //
-// The token is bound to the request, so the request has to name the person before the provider does.
-// The first login guesses the name from the local account. If that is wrong it asks the provider a
-// second time, and the home remembers the name.
+// The token is bound to the request, so the request has to name the person before the provider
+// does. The first login guesses the name from the local account. If that is wrong it asks the
+// provider a second time, and the home remembers the name.
 
 #pragma once
 
@@ -44,8 +44,8 @@ struct LoggedIn {
 
 CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observer);
 
-// login.toml in the home: what the last login that succeeded has used. It grants nothing, and may be
-// deleted.
+// login.toml in the home: what the last login that succeeded has used. It grants nothing, and may
+// be deleted.
 
 struct LastLogin {
   std::string provider{};  // as the person chose it; empty: the nodes' only one
@@ -56,8 +56,8 @@ struct LastLogin {
   std::string key{};                     // as --key named it
 };
 
-// What still holds if `issuer` is the provider now: what was given for one, above all its secret, never
-// goes to another.
+// What still holds if `issuer` is the provider now: what was given for one, above all its secret,
+// never goes to another.
 LastLogin for_issuer(LastLogin last, const std::string& issuer);
 
 // Nothing is set where there is no file. Fails with `configuration`.

@@ -41,8 +41,8 @@ class BrowserReturn {
   // Starts the first command of $BROWSER that will start; without that, the desktop's opener. False
   // if none does.
   bool open(const std::string& url);
-  // The query that it brought. Other callers are refused, and change nothing. Fails with `timed_out`,
-  // or `tool_failed` if no browser has opened after all.
+  // The query that it brought. Other callers are refused, and change nothing. Fails with
+  // `timed_out`, or `tool_failed` if no browser has opened after all.
   Result<std::string> wait(std::chrono::seconds longest);
 
  private:

@@ -49,8 +49,8 @@ class ProviderTrip {
 
   bool has_device_flow() const { return !endpoints_.device.empty(); }
 
-  // The ID token, unverified. By LoginFlow::device it may lack the nonce. Each way waits ten minutes
-  // at most, except for the line that is to be pasted.
+  // The ID token, unverified. By LoginFlow::device it may lack the nonce. Each way waits ten
+  // minutes at most, except for the line that is to be pasted.
   CommandResult<TokenOrClosed> token(LoginFlow method, const std::string& nonce,
                                      const ReadLine& read_line) const;
 

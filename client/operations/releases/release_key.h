@@ -1,5 +1,5 @@
-// A root's public key in the formats of OpenPGP, minisign and Nix. These also hold a creation time, an
-// id or a name. For an imported root that comes from roots/NAME.public in the home. Without that
+// A root's public key in the formats of OpenPGP, minisign and Nix. These also hold a creation time,
+// an id or a name. For an imported root that comes from roots/NAME.public in the home. Without that
 // file these functions fail, because users' tools would not recognise the key.
 
 #pragma once
@@ -19,7 +19,8 @@ CommandResult<minisign::PublicKey> minisign_key(const Client& client,
 CommandResult<std::string> nix_key_name(const Client& client, const ceremony::EpochRecord& record,
                                         const std::string& option);
 
-// Writes roots/NAME.public for a key that was just imported. `text` is empty where its file had none of these formats.
+// Writes roots/NAME.public for a key that was just imported. `text` is empty where its file had
+// none of these formats.
 CommandResult<Done> keep_public_file(const Client& client, const ceremony::EpochRecord& record,
                                      std::string text);
 
@@ -35,10 +36,12 @@ CommandResult<openpgp::KeyringEntry> certified_key(Client& client,
 // With the way out. Empty unless the key has expired `ahead_s` from now.
 std::string expiry_warning(const std::string& root, const openpgp::KeyringEntry& entry,
                            std::uint64_t ahead_s);
-// After signing: warns if the root's OpenPGP key has expired or is revoked. Does nothing for other roots.
+// After signing: warns if the root's OpenPGP key has expired or is revoked. Does nothing for other
+// roots.
 void warn_of_ended_key(Client& client, const ceremony::EpochRecord& record);
 
-// `root show --format openpgp`, `minisign`, `tauri` or `nix`. `usage` for a root of another purpose.
+// `root show --format openpgp`, `minisign`, `tauri` or `nix`. `usage` for a root of another
+// purpose.
 CommandResult<std::string> release_key_text(Client& client, const ceremony::EpochRecord& record,
                                             const std::string& format, const std::string& key_name);
 

@@ -1,6 +1,7 @@
 // Writes the signature of a release. What is written depends on the root's purpose:
 //
-//   apt       Release.gpg and InRelease beside it; Release anew if it was signed without its trailing blanks
+//   apt       Release.gpg and InRelease beside it; Release anew if it was signed without its
+//             trailing blanks
 //   git       FILE.signed, the whole tag, for `git mktag`
 //   sums      FILE.asc, and the list itself where it is not there
 //   repomd    FILE.asc
@@ -28,7 +29,8 @@ CommandResult<Done> check_release_options(const ReleaseOptions& options, stateme
 // Writes the files.
 using WriteRelease = std::function<CommandResult<Signed>(const Signature&)>;
 
-// Does everything that can fail before there is a signature, so that none is made for nothing. `client` and `record` must outlive the result.
+// Does everything that can fail before there is a signature, so that none is made for nothing.
+// `client` and `record` must outlive the result.
 CommandResult<WriteRelease> prepare_release(const Client& client,
                                             const ceremony::EpochRecord& record,
                                             const statement::Statement& statement, const Path& file,
@@ -44,7 +46,8 @@ CommandError with_file_to_finish(CommandError problem, const Path& file,
 struct ReleaseSignature {
   Bytes message;  // that a root would have signed
   Bytes signature;
-  // Of minisign, where `message` is the first signature and the comment: what that first one signed.
+  // Of minisign, where `message` is the first signature and the comment: what that first one
+  // signed.
   Bytes file_hash = {};
 };
 using ReleaseSignatures =
@@ -52,7 +55,8 @@ using ReleaseSignatures =
 
 // Of an rpm package, whatever its size.
 CommandResult<ReleaseSignatures> package_signatures(const Path& file);
-// Of InRelease, a tag, a .narinfo; or a detached signature of `of`, else of the file's name less its extension.
+// Of InRelease, a tag, a .narinfo; or a detached signature of `of`, else of the file's name less
+// its extension.
 CommandResult<ReleaseSignatures> release_signatures(std::string_view content, const Path& file,
                                                     const std::optional<Path>& of);
 

@@ -29,7 +29,8 @@ Path file_target(const SignParams& params, const Path& file) {
   return params.request.save.value_or(params.written.output.value_or(beside));
 }
 
-// The file's name, as far as a statement can hold it. People see it; the signature does not cover it.
+// The file's name, as far as a statement can hold it. People see it; the signature does not cover
+// it.
 std::string label_of(const Path& file) {
   std::string label = file == "-" ? "standard input" : file.filename().string();
   std::ranges::replace_if(label, [](char c) { return !is_printable(c); }, '?');
@@ -296,8 +297,8 @@ CommandResult<Done> other_content(const Path& file) {
                                  "out why they differ before you approve or sign"});
 }
 
-// The list of these files, in the deepest folder that holds them all. It leaves out SHA256SUMS, SHA512SUMS
-// and their signatures.
+// The list of these files, in the deepest folder that holds them all. It leaves out SHA256SUMS,
+// SHA512SUMS and their signatures.
 CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
                                         HashFunction function) {
   const Path here = std::filesystem::current_path();

@@ -19,8 +19,8 @@ using release::HashFunction;
 std::string sums_name(HashFunction function);
 std::string sums_name(const statement::Statement& statement);
 
-// By its name or its beginning. Also true for a list that would be refused: nobody wants a list that
-// holds only the hash of a list.
+// By its name or its beginning. Also true for a list that would be refused: nobody wants a list
+// that holds only the hash of a list.
 bool is_meant_as_list(const Path& file);
 
 struct ReleaseInput {
@@ -28,13 +28,14 @@ struct ReleaseInput {
   Path file;  // the one that is signed; a list of hashes may not exist yet
 };
 
-// A Release, a tag, a package or repomd.xml, any file for minisign, or a .narinfo; "-" is standard input. For
-// `sums` a list of hashes, or the one file to list by `function`. Fails with `usage` if nodes would not accept the file.
+// A Release, a tag, a package or repomd.xml, any file for minisign, or a .narinfo; "-" is standard
+// input. For `sums` a list of hashes, or the one file to list by `function`. Fails with `usage` if
+// nodes would not accept the file.
 CommandResult<ReleaseInput> read_release(statement::Kind kind, const Path& file,
                                          HashFunction function = HashFunction::sha256);
 
-// Refuses unless `file` has the content that the statement names. For a list of hashes it may be the folder
-// with the files.
+// Refuses unless `file` has the content that the statement names. For a list of hashes it may be
+// the folder with the files.
 CommandResult<Done> check_same_content(const statement::Statement& statement, const Path& file);
 
 // The same after a wait for approvals, during which a repository may have moved on. A file that is
@@ -69,7 +70,8 @@ CommandResult<statement::Statement> release_statement(const ceremony::EpochRecor
                                                       const RequestParams& request,
                                                       statement::Body body);
 
-// The steps of sign_files(). These two read one file and make its statement: for an SSH signature, and for a release.
+// The steps of sign_files(). These two read one file and make its statement: for an SSH signature,
+// and for a release.
 CommandResult<SigningJob> file_job(const Client& client, const ceremony::EpochRecord& record,
                                    const SignParams& params, const Path& file);
 CommandResult<SigningJob> release_job(const Client& client, const ceremony::EpochRecord& record,

@@ -1,4 +1,5 @@
-// Signs the messages that cosign passes to its plugin. cosign itself handles registries and bundles.
+// Signs the messages that cosign passes to its plugin. cosign itself handles registries and
+// bundles.
 
 #pragma once
 

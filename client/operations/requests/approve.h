@@ -13,8 +13,8 @@ namespace quorate::operations {
 // The digits, if the argument is the beginning of a request id and no file has that name.
 std::optional<std::string> typed_request_id(const Path& argument);
 
-// What the nodes show this client, the oldest first. Nodes that fail are warned of. Fails if no root
-// has a threshold of members that answer.
+// What the nodes show this client, the oldest first. Nodes that fail are warned of. Fails if no
+// root has a threshold of members that answer.
 CommandResult<std::vector<signing::PendingSummary>> list_waiting(Client& client);
 
 // A request that a threshold of its root's members hold.
@@ -24,8 +24,8 @@ struct WaitingRequest {
   LoadedRequest loaded;  // without approvals; its statement has the id
   signing::PendingSummary summary;
 };
-// A request that fewer hold, as when a node was away, is first brought to the others for them to judge.
-// Fails with `unknown_request`, and with `usage` if the digits fit several.
+// A request that fewer hold, as when a node was away, is first brought to the others for them to
+// judge. Fails with `unknown_request`, and with `usage` if the digits fit several.
 CommandResult<WaitingRequest> find_waiting(Client& client, const std::string& digits);
 
 // The same for all that are wanted, the oldest first.

@@ -16,7 +16,8 @@
 namespace quorate::operations {
 namespace {
 
-// release.tar.request gives release.tar.sig, and alice.request gives alice-cert.pub. For a release it is the file that is signed.
+// release.tar.request gives release.tar.sig, and alice.request gives alice-cert.pub. For a release
+// it is the file that is signed.
 Path target_of(const Path& file, const statement::Statement& statement) {
   if (file == "-") return file;
   Path stem = file;
@@ -48,7 +49,8 @@ CommandResult<Signature> send_saved(Client& client, const ceremony::EpochRecord&
   return wait_for_approvals(client, record, loaded.statement, saved_path, signature.error());
 }
 
-// The file beside or into which the signature goes. The repository may have moved on while the request waited.
+// The file beside or into which the signature goes. The repository may have moved on while the
+// request waited.
 CommandResult<Path> signed_file_of(const CompletionParams& params,
                                    const statement::Statement& statement) {
   using statement::Kind;

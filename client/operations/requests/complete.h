@@ -1,4 +1,5 @@
-// Sends a saved request, and does with the signature what the command that saved it would have done.
+// Sends a saved request, and does with the signature what the command that saved it would have
+// done.
 
 #pragma once
 
@@ -33,8 +34,9 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
 CommandResult<std::optional<Path>> stored_request(const home::Home& home,
                                                   const std::string& digits);
 
-// complete_request() for an id in the place of `params.file`. The request is the one in the home, or
-// else fetched from the nodes. The result goes where the command that made it would have written.
+// complete_request() for an id in the place of `params.file`. The request is the one in the home,
+// or else fetched from the nodes. The result goes where the command that made it would have
+// written.
 CommandResult<Completion> complete_by_id(Client& client, const std::string& digits,
                                          CompletionParams params);
 

@@ -106,8 +106,9 @@ bool is_of_newest_list(const home::TrustStore& stored_trust, const ssh::PublicKe
 // It has the fingerprint of the root that signed the installed KRL.
 Path signer_file(const Path& target) { return target.string() + ".signer"; }
 
-// An older KRL must not replace a newer one, which revokes more. One root's KRLs are ordered by their
-// numbers, which no wrong clock changes. Another root counts from 1 again, so then the dates decide.
+// An older KRL must not replace a newer one, which revokes more. One root's KRLs are ordered by
+// their numbers, which no wrong clock changes. Another root counts from 1 again, so then the dates
+// decide.
 CommandResult<Done> check_follows(const ssh::KrlHeader& next, const ssh::PublicKey& signer,
                                   const Path& target) {
   std::error_code failed;
@@ -141,7 +142,8 @@ CommandResult<ssh::KrlHeader> put_in_place(const ReadKrl& krl, const ssh::Public
                                            const std::string& max_age, const Path& target) {
   QUORATE_CHECK(check_age(krl.header, max_age));
   QUORATE_CHECK(check_follows(krl.header, signer, target));
-  // sshd reads the file at every login, so a copy is tested first, and the file is replaced at once.
+  // sshd reads the file at every login, so a copy is tested first, and the file is replaced at
+  // once.
   const Path candidate = target.string() + ".candidate";
   QUORATE_CHECK(home::write_file(candidate, krl.text, 0644, home::Existing::replace));
   const CommandResult<std::string> checked = validate_with_openssh(candidate);
@@ -179,7 +181,8 @@ CommandResult<MadeKrl> make_krl(Client& client, const KrlParams& params) {
     QUORATE_CHECK(finish_trust_request(client, root.record, statement, *result.signature, {}));
   }
   QUORATE_CHECK(write_copy(stored_trust, params.to));
-  // Nodes sign only the KRL of their newest list. Without a signature nothing shows that this is it.
+  // Nodes sign only the KRL of their newest list. Without a signature nothing shows that this is
+  // it.
   if (!result.signature)
     QUORATE_CHECK(check_enough_answered(client, *root.lists, root.record.root_id()));
   return result;
@@ -220,8 +223,8 @@ CommandResult<ssh::KrlHeader> fetch_krl(Client& client, const Path& target) {
   QUORATE_TRY(const Bytes krl, build_krl(*root.held, contents));
   QUORATE_TRY(ssh::KrlHeader header, ssh::read_krl_header(krl));
   ReadKrl next{std::string(text_of(krl)), header};
-  // With fewer nodes, this run may have seen fewer of those entries than an earlier one. Rival lists
-  // differ in their times. An installed KRL that is damaged is replaced.
+  // With fewer nodes, this run may have seen fewer of those entries than an earlier one. Rival
+  // lists differ in their times. An installed KRL that is damaged is replaced.
   const auto signer = home::read_file(signer_file(target), ssh::key_text_limit);
   if (const CommandResult<ReadKrl> installed = read_krl(target);
       installed && installed->header.version == header.version &&

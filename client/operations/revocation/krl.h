@@ -1,4 +1,5 @@
-// The KRL, which is the revocation list in the format that sshd reads: signing, checking and installing it.
+// The KRL, which is the revocation list in the format that sshd reads: signing, checking and
+// installing it.
 
 #pragma once
 

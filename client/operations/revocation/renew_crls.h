@@ -34,8 +34,9 @@ struct WrittenCrl {
 // trust folder and to `to`. If one fails, the others are still written.
 // Adds them to `written`, and returns the first failure.
 //
-// It fails if the requester may not ask for a CRL. It only warns if this home never had that CRL and
-// adds nothing to it, so that a timer for SSH keeps working when somebody creates a root for TLS.
+// It fails if the requester may not ask for a CRL. It only warns if this home never had that CRL
+// and adds nothing to it, so that a timer for SSH keeps working when somebody creates a root for
+// TLS.
 [[nodiscard]] std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root,
                                                      const CrlParams& params,
                                                      std::vector<WrittenCrl>& written);
@@ -45,7 +46,8 @@ CommandResult<statement::Statement> crl_statement(const ListRoot& list_root,
                                                   const ceremony::EpochRecord& record,
                                                   const std::string& profile);
 
-// X.509 certificates that an imported CA had revoked, and that must be on our list before a CRL is made from it.
+// X.509 certificates that an imported CA had revoked, and that must be on our list before a CRL is
+// made from it.
 
 // What a CA had revoked before it is imported.
 struct OldRevocations {

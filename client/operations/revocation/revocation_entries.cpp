@@ -172,7 +172,8 @@ CommandResult<Done> check_spared(const ToRevoke& wanted, const InLedgers& read) 
   return Done{};
 }
 
-// Whoever can choose their address could otherwise have the one who revokes them shut out for years.
+// Whoever can choose their address could otherwise have the one who revokes them shut out for
+// years.
 CommandResult<Done> check_spares_caller(const InLedgers& read,
                                         const std::vector<rpc::NodeDescription>& answers) {
   std::map<std::string, std::size_t> callers;
@@ -297,8 +298,9 @@ CommandResult<Done> check_no_name_is_a_file(const std::vector<std::string>& argu
   return Done{};
 }
 
-// Whether only the ledgers can say what it means. A mistyped word must not be entered, nor an account
-// that several people may have. But a person or a stolen key must not wait for long ledgers.
+// Whether only the ledgers can say what it means. A mistyped word must not be entered, nor an
+// account that several people may have. But a person or a stolen key must not wait for long
+// ledgers.
 bool needs_ledgers_first(const RevocationTarget& target,
                          const std::vector<rpc::NodeDescription>& answers) {
   const revocation::Reading& read = target.reading;
@@ -437,7 +439,8 @@ CommandResult<Done> check_without_ledgers(const std::vector<RevocationTarget>& t
   return Done{};
 }
 
-// Adds what the ledgers show so far, for the question and the first list. None if they were not read.
+// Adds what the ledgers show so far, for the question and the first list. None if they were not
+// read.
 CommandResult<std::optional<About>> preview(LedgerLookUp& ledgers, const ToRevoke& wanted,
                                             bool is_needed, bool are_short, const CheckFound& check,
                                             std::vector<RevocationEntry>& entries,
@@ -465,7 +468,8 @@ CommandResult<std::optional<About>> preview(LedgerLookUp& ledgers, const ToRevok
   }
   ledgers.warn_of(read.remarks);
   if (wanted.searches_first) read.certain = read.found.certificates;
-  // The others wait for the next search, in which a ledger that is missing now may speak against them.
+  // The others wait for the next search, in which a ledger that is missing now may speak against
+  // them.
   entries.insert(entries.end(), read.certain.begin(), read.certain.end());
   return std::optional(std::move(read.remarks.about));
 }

@@ -25,7 +25,8 @@ struct ToRevoke {
   bool calls = true;  // the observer, before anything is signed, and before further names are
   // Names of other people, whom the ledgers take for a target.
   std::vector<std::string> spared = {};
-  // Searches even long ledgers before the first list, for a limited time, because each list needs approvals.
+  // Searches even long ledgers before the first list, for a limited time, because each list needs
+  // approvals.
   bool searches_first = false;
 };
 
@@ -33,14 +34,15 @@ struct ToRevoke {
 using LookUp = std::function<CommandResult<revocation::Found>(const revocation::Counted&)>;
 
 struct NamedEntries {
-  // The targets in their order, then the names and certificates that belong to them as far as that is certain yet.
+  // The targets in their order, then the names and certificates that belong to them as far as that
+  // is certain yet.
   std::vector<statement::RevocationEntry> entries = {};
   std::size_t targets = 0;
   LookUp look_up = {};  // holds on to the client
 };
 
-// Long ledgers are searched only once the targets are entered, unless nothing else can say what is meant.
-// Fails with `usage` if a target is doubtful, because an entry can't be taken back, and with
+// Long ledgers are searched only once the targets are entered, unless nothing else can say what is
+// meant. Fails with `usage` if a target is doubtful, because an entry can't be taken back, and with
 // `unknown_certificate` for a typed serial or request id that no ledger has.
 CommandResult<NamedEntries> entries_of(Client& client, const home::TrustStore& stored_trust,
                                        const ToRevoke& wanted,

@@ -19,8 +19,8 @@ struct ListRoot {
   std::vector<rpc::NodeDescription> answers;
 };
 
-// Pins new roots, fetches the lists, and sends them to nodes that are behind. An empty `named` means the
-// root that the newest trust bundle names, else the home's default, else the only one.
+// Pins new roots, fetches the lists, and sends them to nodes that are behind. An empty `named`
+// means the root that the newest trust bundle names, else the home's default, else the only one.
 CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named,
                                     FullHome full_home = FullHome::fail);
 

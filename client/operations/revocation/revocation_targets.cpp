@@ -61,8 +61,8 @@ CommandResult<Reading> read_public_file(const std::string& typed,
   return *read;
 }
 
-// `./bob` where there is a key in it, or bob.pub beside it. What is found is said; where nothing is,
-// the doubt says what lies there.
+// `./bob` where there is a key in it, or bob.pub beside it. What is found is said; where nothing
+// is, the doubt says what lies there.
 CommandResult<Reading> inspect_files(const std::string& typed, Reading doubtful,
                                      const revocation::RootIds& roots, const Observer& observer) {
   for (const std::string& file : {typed, typed + std::string(public_suffix)}) {

@@ -676,8 +676,8 @@ std::optional<CommandError> dismiss_revoked(ChangeSession& session, const Revoke
   }
   if (drafts.empty()) return std::nullopt;
   session.client().observer().note("This also proposes the change:");
-  // The operator has just agreed to revoke them, which is more. The dismissal expires with the list's
-  // request, or a late approver would take it for the whole revocation.
+  // The operator has just agreed to revoke them, which is more. The dismissal expires with the
+  // list's request, or a late approver would take it for the whole revocation.
   const auto results = session.propose(
       std::move(drafts),
       {.key = params.signing.credentials.key, .is_confirmed = true, .ttl_s = saved_life_s});
@@ -742,8 +742,8 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
     return is_clock_mark(entry) || before.find(entry.type, entry.value).until >= entry.until;
   });
   std::optional<RevocationOrder> order = stored_order(client.home(), list.document);
-  // An entry can't be taken back. So an operator who finishes another's list only checks that it has
-  // everything, and anybody else leaves the servers' certificates alone.
+  // An entry can't be taken back. So an operator who finishes another's list only checks that it
+  // has everything, and anybody else leaves the servers' certificates alone.
   const bool only_checks = !order && client.is_operator();
   if (!order) {
     order = RevocationOrder{{}, goal.entries, goal.entries.size(), !only_checks};

@@ -28,8 +28,8 @@ struct RevokeParams {
   bool wants_batches = false;
   bool allows_gaps =
       false;  // ledgers that were not read, and certificates in doubt, are only warnings
-  // For a renewal: the URLs of ACME front ends, without a path. What their subscribers ask to revoke is
-  // entered once the newest list is `gap_s` old.
+  // For a renewal: the URLs of ACME front ends, without a path. What their subscribers ask to
+  // revoke is entered once the newest list is `gap_s` old.
   std::vector<std::string> front_ends = {};
   std::uint64_t gap_s = revocation::default_gap_s;
 };

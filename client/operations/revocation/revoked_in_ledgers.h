@@ -1,5 +1,6 @@
-// Looks up the targets of a revocation in the ledgers: whether a name exists, and which certificates
-// belong to it. client/revocation/ledger_search.h decides; this pulls the ledgers and reads the copies.
+// Looks up the targets of a revocation in the ledgers: whether a name exists, and which
+// certificates belong to it. client/revocation/ledger_search.h decides; this pulls the ledgers and
+// reads the copies.
 
 #pragma once
 
@@ -23,8 +24,8 @@ class LedgerLookUp {
   LedgerLookUp(Client& client, revocation::CertificateQuery query, revocation::RootIds roots,
                revocation::X509Roots x509_roots);
 
-  // Pulls the ledgers, and searches every copy in the home. A ledger that can't be pulled or read is a
-  // warning, and may leave a gap. `counted` is empty if no holders were counted yet.
+  // Pulls the ledgers, and searches every copy in the home. A ledger that can't be pulled or read
+  // is a warning, and may leave a gap. `counted` is empty if no holders were counted yet.
   CommandResult<InLedgers> search(PullTime time, const revocation::Counted& counted);
 
   // Whether pulling and searching them takes only a moment.
@@ -33,7 +34,8 @@ class LedgerLookUp {
   // The steps of search(), for other searches of the same ledgers.
   PullReport pull(PullTime time);
   CommandResult<revocation::SearchedRoots> searched_roots(const PullReport& pulled) const;
-  // Of the copies that are intact now, at least the chosen records. It must not outlive this object.
+  // Of the copies that are intact now, at least the chosen records. It must not outlive this
+  // object.
   revocation::ReadLedgers copies(const PullReport& pulled, const ChooseRecords& choose);
   containers::Capacity room() const { return {client_.home().audit().string()}; }
 

@@ -15,8 +15,8 @@ struct AcceptParams {
   bool is_confirmed = false;                    // these two are as in Question
   bool is_input_read = false;
   bool is_without_handover = false;  // agrees to a reshare that could have one, and has none
-  // For accept_all_ceremonies() at a node where any operator can leave a proposal: it then asks about
-  // each proposer's change of members by itself.
+  // For accept_all_ceremonies() at a node where any operator can leave a proposal: it then asks
+  // about each proposer's change of members by itself.
   std::optional<EpochRecord> followed_root{};
   std::function<void(const CommandError&)> on_failure{};  // if set, it goes on with the others
 };

@@ -1,4 +1,5 @@
-// A root's own certificate, X.509 or OpenPGP: makes, renews or revokes it, and publishes it to the members.
+// A root's own certificate, X.509 or OpenPGP: makes, renews or revokes it, and publishes it to the
+// members.
 
 #pragma once
 
@@ -27,8 +28,8 @@ using CertifyResult =
 
 CommandResult<CertifyResult> certify_root(Client& client, const CertifyParams& params);
 
-// Adds a self-signature to those that the members hold, and publishes them all. With `output` it only writes that file.
-// `more`: others that were just made.
+// Adds a self-signature to those that the members hold, and publishes them all. With `output` it
+// only writes that file. `more`: others that were just made.
 CommandResult<CertifyResult> add_self_signature(Client& client, const EpochRecord& record,
                                                 const statement::Statement& statement,
                                                 const Signature& signature,
@@ -36,8 +37,8 @@ CommandResult<CertifyResult> add_self_signature(Client& client, const EpochRecor
                                                 Overwrite overwrite,
                                                 const openpgp::SelfSignatures& more = {});
 
-// Certifies a new X.509 root. Does nothing for a root without terms. Fails unless every share has signed,
-// so that an import does not go on to destroy the key.
+// Certifies a new X.509 root. Does nothing for a root without terms. Fails unless every share has
+// signed, so that an import does not go on to destroy the key.
 CommandResult<Done> certify_new_root(Client& client, const EpochRecord& record,
                                      const Signers& signers);
 

@@ -24,8 +24,8 @@ struct CaConstraintParams {
 
 // The encoded terms. For any other purpose they are empty, and `params` must be empty too.
 CommandResult<Bytes> terms_of(const CaConstraintParams& params, std::string_view purpose);
-// For an import: the terms of the CA's certificate, with the scope that its parents leave. `params` may
-// choose another within the certificate's own constraints, since parents can change.
+// For an import: the terms of the CA's certificate, with the scope that its parents leave. `params`
+// may choose another within the certificate's own constraints, since parents can change.
 CommandResult<Bytes> terms_of(const CaConstraintParams& params, const x509::ExistingCa& ca);
 
 // Tells the observer the terms, if there are any, and what follows from them.

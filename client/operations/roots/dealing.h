@@ -1,4 +1,5 @@
-// Ceremonies with a dealer: deal_root() makes an RSA root, and import_root() uses the steps below it.
+// Ceremonies with a dealer: deal_root() makes an RSA root, and import_root() uses the steps below
+// it.
 
 #pragma once
 
@@ -11,10 +12,11 @@
 
 namespace quorate::operations {
 
-// The dealer holds a whole key and splits it into shares, once. It runs in the client's own process,
-// or on a machine without a network. Call protect_secrets() first.
+// The dealer holds a whole key and splits it into shares, once. It runs in the client's own
+// process, or on a machine without a network. Call protect_secrets() first.
 
-// Turns core dumps off and locks memory. Call it before any key is read or made, and before any thread starts.
+// Turns core dumps off and locks memory. Call it before any key is read or made, and before any
+// thread starts.
 CommandResult<Done> protect_secrets(const Observer& observer);
 
 struct Dealer {
@@ -22,12 +24,14 @@ struct Dealer {
   std::optional<rsa::PrivateKey> imported_rsa{};
   std::string format{};  // of the file of an imported Ed25519 key
 
-  // Every call gives a different deal, and two deals for one proposal are evidence against the dealer.
+  // Every call gives a different deal, and two deals for one proposal are evidence against the
+  // dealer.
   Result<encoding::Signed> deal(const ceremony::ToDealer& to_dealer,
                                 const Observer& observer) const;
 };
 
-// A dealer for a machine without a network: of the key in `source`, or of a new RSA key if it names no file.
+// A dealer for a machine without a network: of the key in `source`, or of a new RSA key if it names
+// no file.
 CommandResult<Dealer> offline_dealer(const keys::Source& source);
 // Fails with `usage` if the dealer's key does not suit the proposal.
 CommandResult<Done> check_dealer(const Dealer& dealer, const ceremony::Proposal& proposal);
@@ -56,7 +60,8 @@ CommandResult<ceremony::NewRoot> root_to_deal(const home::Roster& roster, const 
 
 // Reads DealingParams::dealer.
 CommandResult<ed25519::Point> typed_dealer(const std::string& typed);
-// The identity of a dealer in this process. The home keeps it until the root exists, since operators may take days.
+// The identity of a dealer in this process. The home keeps it until the root exists, since
+// operators may take days.
 Result<ed25519::SigningKey> local_dealer(const Client& client, const std::string& root);
 
 // Leads the ceremony. `dealer` deals at most once for a proposal, because the home keeps its deal.

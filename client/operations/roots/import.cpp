@@ -76,7 +76,8 @@ CommandResult<std::optional<OldCa>> read_old_ca(const Observer& observer, const 
   return std::optional(std::move(ca));
 }
 
-// If two imports of one key both succeeded, there would be two quorums, neither newer than the other.
+// If two imports of one key both succeeded, there would be two quorums, neither newer than the
+// other.
 CommandResult<Done> check_earlier_imports(Client& client, const ceremony::Proposal& proposal) {
   QUORATE_TRY(const auto earlier, home::Proposals(client.home()).dealt());
   for (const home::Proposals::Dealt& first : earlier) {
@@ -122,8 +123,8 @@ CommandResult<Import> plan_import(Client& client, const ImportParams& params) {
   return job;
 }
 
-// `identity` is the dealer's, and `dealer` is null if it is offline. The old revocations are entered
-// first, because the root can be asked for a CRL as soon as it exists.
+// `identity` is the dealer's, and `dealer` is null if it is offline. The old revocations are
+// entered first, because the root can be asked for a CRL as soon as it exists.
 CommandResult<DealingOutcome> lead_import(Client& client, const Import& job, const Signers& signers,
                                           const ed25519::Point& identity, const Dealer* dealer) {
   const ceremony::NewRoot& root = job.root;
@@ -231,8 +232,9 @@ CommandResult<DealingOutcome> share_key(Client& client, const Import& job,
   return (job.is_rsa() ? import_rsa_file : import_ed25519_file)(client, job, params);
 }
 
-// A refresh replaces the dealer's randomness with the members' own, and shows that each can open its
-// share. Succeeds only when every requested member has said on its own connection that it has one.
+// A refresh replaces the dealer's randomness with the members' own, and shows that each can open
+// its share. Succeeds only when every requested member has said on its own connection that it has
+// one.
 CommandResult<EpochRecord> settle_import(Client& client, const ceremony::NewRoot& root,
                                          bool skips_refresh) {
   QUORATE_TRY(QuorumSnapshot snapshot, take_snapshot(client));

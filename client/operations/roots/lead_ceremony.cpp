@@ -37,7 +37,8 @@ bool has_same_target(const Proposal& candidate, const Proposal& requested) {
          has_members(candidate.target, requested.target.threshold, identities_of(requested.target));
 }
 
-// The terms of a new root begin when it is proposed, so the same command gives other times an hour later.
+// The terms of a new root begin when it is proposed, so the same command gives other times an hour
+// later.
 bool has_same_constraints(const Proposal& candidate, const Proposal& requested) {
   if (candidate.terms == requested.terms) return true;
   Result<x509::CaConstraints> found = x509::decode_terms(candidate.terms);
@@ -95,7 +96,8 @@ CommandResult<std::optional<Proposal>> find_in_home(const Client& client,
 CommandResult<std::optional<Proposal>> find_at_receivers(Client& client,
                                                          const QuorumSnapshot& snapshot,
                                                          const CeremonyParams& params) {
-  // People sign only a proposal that a threshold of nodes show, so an honest node checked its times.
+  // People sign only a proposal that a threshold of nodes show, so an honest node checked its
+  // times.
   const auto is_witnessed = [&](const ceremony::Id& ceremony) {
     if (!params.signers || params.proposal.kind == Kind::create) return true;
     return std::ranges::count_if(

@@ -34,7 +34,8 @@ struct Signers {
 };
 
 // Has several proposals signed, with one run of ssh-keygen for each key and role, and adds them to
-// `signers.made`. Each comes with the signatures that others have made of it, as far as they are known.
+// `signers.made`. Each comes with the signatures that others have made of it, as far as they are
+// known.
 CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
                                    std::vector<ceremony::call::Open> proposals);
 
@@ -45,7 +46,8 @@ CommandResult<std::vector<Bytes>> sign_as_administrators(const Client& client,
                                                          const Bytes& body,
                                                          const std::vector<Bytes>& known = {});
 
-// Signs with `key`, or with the home's administrator key. Fails with `usage`, naming `flag`, without either.
+// Signs with `key`, or with the home's administrator key. Fails with `usage`, naming `flag`,
+// without either.
 CommandResult<Bytes> sign_id(const home::Home& home, const std::optional<Path>& key,
                              std::string_view flag, std::string_view name_space,
                              const ceremony::Id& id);

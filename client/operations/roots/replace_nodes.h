@@ -1,5 +1,6 @@
-// Replaces nodes by others in all roots at once. Each root has a reshare of its own; they are proposed
-// together, so that each operator accepts once. The same call can be repeated after any failure.
+// Replaces nodes by others in all roots at once. Each root has a reshare of its own; they are
+// proposed together, so that each operator accepts once. The same call can be repeated after any
+// failure.
 
 #pragma once
 
@@ -21,8 +22,8 @@ struct RootsToChange {
   };
   std::vector<Root> roots;  // revocation roots first, so that new members trust their lists
 };
-// The roots among `pinned` that have a node of `replacements` and are not retired. Asks nothing. Fails
-// with `usage` if a root would lose a member, or if a replacement concerns no root.
+// The roots among `pinned` that have a node of `replacements` and are not retired. Asks nothing.
+// Fails with `usage` if a root would lose a member, or if a replacement concerns no root.
 CommandResult<RootsToChange> roots_to_change(const home::Roster& roster,
                                              const QuorumSnapshot& snapshot,
                                              const std::vector<EpochRecord>& pinned,
@@ -62,7 +63,8 @@ struct ReplacedNodes {
   std::optional<CommandError> failure{};  // something is left to do: the caller must report this
 };
 // Fails outright only before any ceremony has begun. One root's failure does not stop the others.
-// Nor does a ledger, card, list or certificate that could not be carried, but it is a `failure` too.
+// Nor does a ledger, card, list or certificate that could not be carried, but it is a `failure`
+// too.
 CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params);
 
 }  // namespace quorate::operations

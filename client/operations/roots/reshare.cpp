@@ -229,7 +229,8 @@ CommandResult<Done> publish_all_lists(Client& client, const Identities& members)
   return bring_lists(client, stored_trust, members, 0);
 }
 
-// Fails, naming what is missing, unless the notes of the present members would count at each of `target`.
+// Fails, naming what is missing, unless the notes of the present members would count at each of
+// `target`.
 CommandResult<Done> check_handover_would_work(Client& client, const QuorumSnapshot& snapshot,
                                               const EpochRecord& base,
                                               const ceremony::MemberSet& target) {

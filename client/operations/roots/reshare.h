@@ -24,22 +24,23 @@ struct Reshared {
   bool has_handover;
   std::vector<std::string> undone = {};  // what new members may lack; each was a warning too
 };
-// Leads the ceremony, and then hands over to every member that waits: it fails with exit code 3 while
-// one does. If members of the wanted epoch wait already, it only hands over.
+// Leads the ceremony, and then hands over to every member that waits: it fails with exit code 3
+// while one does. If members of the wanted epoch wait already, it only hands over.
 CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params);
 
-// Does what comes before the ceremony of a reshare, and changes no share: brings the nodes all lists,
-// and checks that the hand-over would work. It may take `snapshot` again.
+// Does what comes before the ceremony of a reshare, and changes no share: brings the nodes all
+// lists, and checks that the hand-over would work. It may take `snapshot` again.
 CommandResult<CeremonyParams> prepare_reshare(Client& client, const ReshareParams& params,
                                               QuorumSnapshot& snapshot, const ceremony::Base& base);
 // For a root that has the wanted members: does what an interrupted reshare has left undone. Fails
 // with exit code 3 unless every member answers and can sign afterwards.
 CommandResult<Done> settle_reshare(Client& client, const QuorumSnapshot& snapshot,
                                    const EpochRecord& record);
-// Brings the members all lists and the root's certificate. It warns of failures, and returns for each
-// what they may lack.
+// Brings the members all lists and the root's certificate. It warns of failures, and returns for
+// each what they may lack.
 std::vector<std::string> republish(Client& client, const EpochRecord& record);
-// Copies the ledgers of nodes that have left. It warns of failures, and returns the nodes concerned.
+// Copies the ledgers of nodes that have left. It warns of failures, and returns the nodes
+// concerned.
 std::vector<std::string> pull_ledgers_of(const Client& client,
                                          const std::vector<std::string>& leavers);
 
@@ -49,10 +50,12 @@ CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const ho
                                            const std::vector<Bytes>& unfinished, std::uint64_t now,
                                            Entropy& entropy);
 
-// What a command does about hand-overs, before a reshare and after it. client/ceremony has the rules.
+// What a command does about hand-overs, before a reshare and after it. client/ceremony has the
+// rules.
 
-// A new root has no hand-over. So this brings its members the lists, and fails with `too_few_holders`
-// if those that lack one could sign by themselves. It does nothing for other ceremonies.
+// A new root has no hand-over. So this brings its members the lists, and fails with
+// `too_few_holders` if those that lack one could sign by themselves. It does nothing for other
+// ceremonies.
 CommandResult<Done> check_founders_know_lists(Client& client, const QuorumSnapshot& snapshot,
                                               const ceremony::Proposal& proposal);
 
@@ -60,8 +63,8 @@ struct HandedOver {
   EpochRecord record;
   std::vector<std::string> finished;  // the nodes that waited, and wait no more
 };
-// Hands over to every member that waits. Fails with exit code 3 unless every member answers and none
-// waits afterwards.
+// Hands over to every member that waits. Fails with exit code 3 unless every member answers and
+// none waits afterwards.
 CommandResult<HandedOver> hand_over(Client& client, const std::string& name);
 
 }  // namespace quorate::operations

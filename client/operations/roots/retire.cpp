@@ -66,7 +66,8 @@ CommandResult<Done> add_retirements_of(Client& client, const rpc::NodeDescriptio
   return Done{};
 }
 
-// A retirement reaches only members, and a withheld ceremony certificate could make others a quorum.
+// A retirement reaches only members, and a withheld ceremony certificate could make others a
+// quorum.
 void warn_of_unfinished(const Observer& observer, const rpc::NodeDescription& answer,
                         const EpochRecord& record) {
   const bool holds_a_part =

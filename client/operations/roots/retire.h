@@ -22,10 +22,12 @@ struct Retired {
   ceremony::Retirement retirement;
   std::string summary;                // how many members have taken it
   std::set<std::string> turned_away;  // clients that asked the root to sign meanwhile
-  // Of an X.509 root that is retired for good: as far as the ledgers tell, and if one is still valid.
+  // Of an X.509 root that is retired for good: as far as the ledgers tell, and if one is still
+  // valid.
   std::optional<std::uint64_t> last_certificate_ends = {};
 };
-// Continues the drill or retirement that is under way, or begins one. Fails unless every member that is asked takes it.
+// Continues the drill or retirement that is under way, or begins one. Fails unless every member
+// that is asked takes it.
 CommandResult<Retired> retire_root(Client& client, const RetireParams& params);
 
 struct TakenBack {

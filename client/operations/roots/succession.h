@@ -1,5 +1,5 @@
-// Replaces a root by another: makes the successor, and tells which roots a verifier must trust meanwhile.
-// Operators name a root's successor in their nodes' policies.
+// Replaces a root by another: makes the successor, and tells which roots a verifier must trust
+// meanwhile. Operators name a root's successor in their nodes' policies.
 
 #pragma once
 
@@ -26,9 +26,9 @@ struct NamedSuccessor {
 NamedSuccessor succession_of(const QuorumSnapshot& snapshot, const EpochRecord& record);
 
 // The roots among `pinned` whose signatures count in the place of `record`, oldest first: its
-// predecessors, itself and its successors, as far as they are not retired. Fails with exit code 3 if
-// the answer depends on members that are silent, since a file that lacks a root locks people out.
-// A predecessor counts only if a threshold of its successor's members name it too.
+// predecessors, itself and its successors, as far as they are not retired. Fails with exit code 3
+// if the answer depends on members that are silent, since a file that lacks a root locks people
+// out. A predecessor counts only if a threshold of its successor's members name it too.
 CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
                                                      const QuorumSnapshot& snapshot,
                                                      const std::vector<EpochRecord>& pinned,
@@ -36,8 +36,8 @@ CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
 // The same, after asking the nodes.
 CommandResult<std::vector<EpochRecord>> roots_to_trust(Client& client, const std::string& name);
 
-// Fills in what `params` leaves open from `old`: purpose, threshold, members and terms. An X.509 root
-// gets a subject that none of `pinned` has, and a CRL address of its own.
+// Fills in what `params` leaves open from `old`: purpose, threshold, members and terms. An X.509
+// root gets a subject that none of `pinned` has, and a CRL address of its own.
 CommandResult<RootParams> params_like(RootParams params, const EpochRecord& old,
                                       const std::vector<EpochRecord>& pinned,
                                       const home::Roster& roster);

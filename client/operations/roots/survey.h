@@ -1,4 +1,5 @@
-// What the nodes report about themselves before a ceremony, and the checks that must pass before it begins.
+// What the nodes report about themselves before a ceremony, and the checks that must pass before it
+// begins.
 
 #pragma once
 
@@ -56,7 +57,8 @@ std::optional<NodeOutcome> absence_reason(const home::Roster& roster,
 CommandResult<Done> check_present(const home::Roster& roster, const QuorumSnapshot& snapshot,
                                   const Identities& nodes, const std::string& next);
 
-// Fails with `too_few_nodes`, and names them, if members are of a release that can't hold such a root.
+// Fails with `too_few_nodes`, and names them, if members are of a release that can't hold such a
+// root.
 CommandResult<Done> check_releases(const home::Roster& roster, const QuorumSnapshot& snapshot,
                                    const ceremony::Proposal& proposal);
 

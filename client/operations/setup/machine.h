@@ -1,5 +1,5 @@
-// The machine of a node that is being set up. Each step runs the installed programs there, through ssh
-// or on this machine, and can be repeated.
+// The machine of a node that is being set up. Each step runs the installed programs there, through
+// ssh or on this machine, and can be repeated.
 
 #pragma once
 

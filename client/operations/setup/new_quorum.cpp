@@ -355,7 +355,8 @@ class Founding {
               request.evidence.push_back(proof);
           }
           request = changes::first_request(first, request.evidence, offers_, now_s());
-          // Until the change is in force, a node keeps only its own operator's signature and the proposer's.
+          // Until the change is in force, a node keeps only its own operator's signature and the
+          // proposer's.
 
           std::vector<std::string> names;
           for (const Machine& machine : machines_) names.push_back(machine.host().name);
@@ -433,7 +434,8 @@ class Founding {
     SetUpRoots files{.folder = done.folder};
     for (const EpochRecord& root : roots_) files.roots.push_back({root, true});
     QUORATE_CHECK(write_public_files(client, settings_.domain, files));
-    // The leader's timer signs the first list. Several at once would each have to merge the others'.
+    // The leader's timer signs the first list. Several at once would each have to merge the
+    // others'.
     QUORATE_CHECK(wait_with_client(
         options_, observer_,
         [&](Client& /*client*/, const QuorumSnapshot& snapshot) -> CommandResult<Done> {
@@ -546,7 +548,8 @@ CommandResult<std::string> set_up_node(const ClientOptions& options, const Obser
         return Done{};
       }));
   QUORATE_CHECK(machine.follow(link.followed_root));
-  // Only now: most nodes of a roster must describe a root before it is pinned, and this one has none.
+  // Only now: most nodes of a roster must describe a root before it is pinned, and this one has
+  // none.
   QUORATE_CHECK(add_to_roster(new_home.home, {{entries_of_card(node)}}));
   const auto bring_changes = [&](Client& client,
                                  const QuorumSnapshot& /*survey*/) -> CommandResult<Done> {

@@ -1,6 +1,6 @@
 // What each operator runs to set up a quorum together, or to bring a new node to one.
-// docs/protocol/changes.md has the steps. The home keeps how far they have come, so the same call goes
-// on after any failure.
+// docs/protocol/changes.md has the steps. The home keeps how far they have come, so the same call
+// goes on after any failure.
 
 #pragma once
 
@@ -41,8 +41,8 @@ struct NewNodeParams : NewOperatorParams {
   std::string host;
   std::string link;
 };
-// Writes the cards of node, operator and timer into the working directory, and waits until the other
-// operators have admitted the last two. Returns what is left to do, in whole lines.
+// Writes the cards of node, operator and timer into the working directory, and waits until the
+// other operators have admitted the last two. Returns what is left to do, in whole lines.
 CommandResult<std::string> set_up_node(const ClientOptions& options, const Observer& observer,
                                        NewNodeParams params);
 

@@ -15,12 +15,13 @@ struct ListRenewalParams {
   Credentials credentials{};
   std::optional<Path> to{};  // a trust folder to write besides the home's
 };
-// Has the revocation list, its CRLs and its KRL signed, as far as they are missing or due. Returns the
-// list's number. A CRL that is refused does not hold the KRL up, and is a failure all the same.
+// Has the revocation list, its CRLs and its KRL signed, as far as they are missing or due. Returns
+// the list's number. A CRL that is refused does not hold the KRL up, and is a failure all the same.
 CommandResult<std::uint64_t> renew_lists(Client& client, const ListRenewalParams& params);
 
-// Gives a home that `quorate join --timer` made its roster, roots and bundles, and renews into `to`.
-// When it succeeds, the nodes have let this home do all that the timer will. It can be repeated.
+// Gives a home that `quorate join --timer` made its roster, roots and bundles, and renews into
+// `to`. When it succeeds, the nodes have let this home do all that the timer will. It can be
+// repeated.
 CommandResult<Done> prepare_timer(const ClientOptions& options, const Observer& observer,
                                   const std::optional<NodeEntries>& nodes, const Path& to);
 

@@ -43,7 +43,8 @@ bool has_profile_for(const rpc::Description& node, const std::string& root) {
          std::ranges::count(node.details->profiles, root, &wire::ProfileDigest::root) > 0;
 }
 
-// A root without a profile can be made, and then signs nothing. Older nodes don't name their profiles.
+// A root without a profile can be made, and then signs nothing. Older nodes don't name their
+// profiles.
 void warn_of_missing_profiles(const Client& client, const QuorumSnapshot& snapshot,
                               const std::vector<RootParams>& roots, const Identities& members) {
   for (const ed25519::Point& node : members) {
@@ -60,7 +61,8 @@ void warn_of_missing_profiles(const Client& client, const QuorumSnapshot& snapsh
   }
 }
 
-// Nodes that were set up by an earlier release have no profile for `access`, and would report a fault.
+// Nodes that were set up by an earlier release have no profile for `access`, and would report a
+// fault.
 void omit_unsupported_access(const Client& client, const QuorumSnapshot& snapshot,
                              UsualRootsParams& params) {
   if (std::ranges::count(params.without, "access") > 0) return;

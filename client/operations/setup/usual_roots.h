@@ -46,7 +46,8 @@ struct SetUpRoots {
 // Call protect_secrets() first, unless `tls` is left out: its key is dealt in this process.
 CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params);
 
-// One of its steps: makes `out.roots` the home's defaults, and writes their files into `out.folder`.
+// One of its steps: makes `out.roots` the home's defaults, and writes their files into
+// `out.folder`.
 CommandResult<Done> write_public_files(Client& client, const std::string& domain, SetUpRoots& out);
 
 }  // namespace quorate::operations

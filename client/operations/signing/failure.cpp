@@ -23,7 +23,8 @@ bool is_out_of_order(const signing::NodeReport& node) {
 }
 
 // Its release does not know the statement's kind. `unknown_kind` also stands for a root of another
-// purpose, so the words decide. Of a kind that it does not know, a node takes only a small statement.
+// purpose, so the words decide. Of a kind that it does not know, a node takes only a small
+// statement.
 bool must_be_upgraded(const signing::NodeReport& node) {
   if (node.conduct != signing::SignerStatus::refused) return false;
   if (node.code == number(Code::unknown_kind))

@@ -18,8 +18,8 @@ struct FileDigest {
   std::uint64_t size;
 };
 
-// Reads the file ("-": standard input) once, of whatever size, in little memory. `progress` gets the
-// bytes that are done, now and then. Fails with `io`.
+// Reads the file ("-": standard input) once, of whatever size, in little memory. `progress` gets
+// the bytes that are done, now and then. Fails with `io`.
 Result<FileDigest> digest_file(const std::filesystem::path& path,
                                const std::function<void(std::uint64_t)>& progress,
                                Hashed by = Hashed::sha512);

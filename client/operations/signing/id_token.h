@@ -36,7 +36,8 @@ struct TokenSource {
   std::string command;       // id_token.h
   // Called once the nonce has been noted. `quorate` reads its standard input here.
   std::function<CommandResult<std::string>()> supply = {};
-  // Gets an ID token with this nonce, in the place of the others. It is called once for each request.
+  // Gets an ID token with this nonce, in the place of the others. It is called once for each
+  // request.
   std::function<CommandResult<std::string>(const std::string& nonce)> fetch = {};
 
   explicit operator bool() const { return file || !command.empty() || fetch; }

@@ -36,8 +36,8 @@ CommandResult<Signed> finish_job(const Client& client, const ceremony::EpochReco
                    job.overwrite);
 }
 
-// Gives jobs the life that request_signature.h describes. A home without a name is an older one, whose
-// scripts count on the hour, unless they wait.
+// Gives jobs the life that request_signature.h describes. A home without a name is an older one,
+// whose scripts count on the hour, unless they wait.
 class JobLifetime {
  public:
   JobLifetime(const Client& client, const RequestParams& params)

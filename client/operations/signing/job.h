@@ -60,7 +60,8 @@ struct RequestParams {
   // Without `life`, it lives long enough for approvals: request_signature.h. Else an hour.
   bool may_need_approvals = false;
   bool looks_for_successor = false;  // for with_root() of job.h
-  // The request expires then at the latest, so that nobody approves it after its caller has given up.
+  // The request expires then at the latest, so that nobody approves it after its caller has given
+  // up.
   std::uint64_t deadline_s = UINT64_MAX;
 
   Overwrite overwrite() const { return is_forced ? Overwrite::yes : Overwrite::no; }
@@ -99,7 +100,8 @@ CommandResult<Signed> sign_prepared(Client& client, const ceremony::EpochRecord&
                                     const TokenSource& token, const SigningJob& job,
                                     statement::Request& request);
 
-// The first option in use that works for only one file, or nothing. `output` is "-o" or the like, if given.
+// The first option in use that works for only one file, or nothing. `output` is "-o" or the like,
+// if given.
 std::string option_for_one_file(const Client& client, const RequestParams& params,
                                 const std::string& output);
 // Fails with `usage` if there are several files and such an option, or standard input among them.
@@ -128,14 +130,15 @@ inline Repeat repeat_for(const std::vector<std::string>& files) {
   return files.empty() || (files.size() == 1 && files.front() != "-") ? Repeat::yes : Repeat::no;
 }
 
-// Calls `run` with the name of a root in its request. A root that `request` names is taken as it is;
-// else it is the default for statements of this kind. When a successor has signed, it becomes the
-// home's default. If it can't sign, `run` is repeated with the old root.
+// Calls `run` with the name of a root in its request. A root that `request` names is taken as it
+// is; else it is the default for statements of this kind. When a successor has signed, it becomes
+// the home's default. If it can't sign, `run` is repeated with the old root.
 CommandResult<Exit> with_root(Client& client, statement::Kind kind, RequestParams request,
                               Repeat repeat,
                               const std::function<CommandResult<Exit>(const RequestParams&)>& run);
 
-// Whether the nodes did not sign, so that another root might. A request that waits stays where it is.
+// Whether the nodes did not sign, so that another root might. A request that waits stays where it
+// is.
 bool is_refused_by_root(const CommandError& error);
 
 // Asks whether a root has been replaced, while the connections do other work: the nodes' answers

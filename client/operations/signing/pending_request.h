@@ -17,8 +17,9 @@
 
 namespace quorate::operations {
 
-// Keeps the request in `file` if it is there already, else in pending_file(), and leaves it with all
-// members that have an inbox. Returns `refusal` with the code `pending`, and with what to type next.
+// Keeps the request in `file` if it is there already, else in pending_file(), and leaves it with
+// all members that have an inbox. Returns `refusal` with the code `pending`, and with what to type
+// next.
 CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
                           const statement::Statement& statement, const statement::Request& request,
                           const std::optional<Path>& file, CommandError refusal);
@@ -35,9 +36,9 @@ void remember_target(const Client& client, const Path& request_file, const Pendi
 std::optional<PendingTarget> remembered_target(const Path& request_file);
 
 // Waits until the request in `file` has its approvals, and has it signed. They come from the nodes'
-// inboxes, or from people who add them to the file. Nodes may stop and restart meanwhile. Fails with
-// `expired`, with `declined` when a threshold of members say that nobody is left who could approve,
-// and as sign() does when too many members refuse for good.
+// inboxes, or from people who add them to the file. Nodes may stop and restart meanwhile. Fails
+// with `expired`, with `declined` when a threshold of members say that nobody is left who could
+// approve, and as sign() does when too many members refuse for good.
 CommandResult<Signature> wait_for_approvals(Client& client, const ceremony::EpochRecord& record,
                                             const statement::Statement& statement, const Path& file,
                                             const CommandError& refusal);
@@ -54,8 +55,8 @@ class Inboxes {
  public:
   // Asks the nodes to describe themselves, which tells which of them have an inbox.
   static CommandResult<Inboxes> open(Client& client);
-  // After a signature: shows the approvals to the members that did not sign, where the request still
-  // waits. A member that hangs delays this by seconds only.
+  // After a signature: shows the approvals to the members that did not sign, where the request
+  // still waits. A member that hangs delays this by seconds only.
   static void settle(Client& client, const ceremony::EpochRecord& root,
                      const statement::Request& request);
   void describe_again();
@@ -104,7 +105,8 @@ std::vector<NodeOutcome> failures_in(const InboxAnswers& answers);
 bool fetch_approvals(Client& client, const ceremony::EpochRecord& root,
                      statement::Request& request);
 
-// Reads a saved request, and lists what people need to know of it: its fields, who asks, who approved.
+// Reads a saved request, and lists what people need to know of it: its fields, who asks, who
+// approved.
 
 struct LoadedRequest {
   statement::Request request;

@@ -1,10 +1,11 @@
 // Asks a root's members whether a key may ask at all, before they get the request.
 //
 // An approval that too few members share stays in a ledger, where an auditor can't tell it from a
-// signature that a corrupt member completed. So a request that is known to end that way is not sent.
-// If all members refuse, it is sent, and they record that.
+// signature that a corrupt member completed. So a request that is known to end that way is not
+// sent. If all members refuse, it is sent, and they record that.
 //
-// It costs no round trip while the members describe this client, their policies and their lists alike.
+// It costs no round trip while the members describe this client, their policies and their lists
+// alike.
 
 #pragma once
 

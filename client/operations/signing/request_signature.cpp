@@ -64,8 +64,8 @@ std::string issuer_of(const statement::Evidence& token) {
   return claims ? claims->issuer : "";
 }
 
-// A new ID token replaces earlier ones of the same provider: nodes check every ID token in a request,
-// and refuse the whole request for one that has expired.
+// A new ID token replaces earlier ones of the same provider: nodes check every ID token in a
+// request, and refuse the whole request for one that has expired.
 CommandResult<Done> add_token(const Client& client, const statement::Statement& statement,
                               const TokenSource& source, statement::Request& request) {
   if (source.file) {  // the person who fetches it needs the nonce

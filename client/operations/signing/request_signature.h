@@ -46,7 +46,8 @@ struct StatementParams {
   std::uint64_t begin_s = now_s();
 };
 
-// Adds the root and a random nonce. Fails with `usage` if the root has another purpose than the kind needs.
+// Adds the root and a random nonce. Fails with `usage` if the root has another purpose than the
+// kind needs.
 CommandResult<statement::Statement> new_statement(const ceremony::EpochRecord& record,
                                                   StatementParams params);
 
@@ -76,18 +77,18 @@ CommandResult<Done> add_key_evidence(const Client& client, const Credentials& cr
 CommandResult<Done> add_evidence(const Client& client, const statement::Statement& statement,
                                  const Credentials& credentials, statement::Request& request);
 
-// A request that lacks only approvals fails with the code `pending`: pending_request.h. `before_sending` is
-// called when the evidence is made, and its error ends the attempt.
+// A request that lacks only approvals fails with the code `pending`: pending_request.h.
+// `before_sending` is called when the evidence is made, and its error ends the attempt.
 CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                               const statement::Statement& statement, const Credentials& credentials,
                               const std::function<CommandResult<Done>()>& before_sending = {});
-// For a list or a bundle. An operator's lives a day, since others must approve it, unless the profile
-// allows less. `statement` gets the life with which it was sent.
+// For a list or a bundle. An operator's lives a day, since others must approve it, unless the
+// profile allows less. `statement` gets the life with which it was sent.
 CommandResult<Signature> sign_joint(Client& client, const ceremony::EpochRecord& record,
                                     statement::Statement& statement,
                                     const Credentials& credentials);
-// As sign(), for a request that was made before. If it is in a `file` already, it stays there. If it
-// lacks approvals, those that wait at the nodes are added, and it is sent once more.
+// As sign(), for a request that was made before. If it is in a `file` already, it stays there. If
+// it lacks approvals, those that wait at the nodes are added, and it is sent once more.
 CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                               const statement::Statement& statement,
                               const statement::Request& request, const std::optional<Path>& file);
@@ -108,14 +109,16 @@ void note_others(const Observer& observer, const Signature& signature);
 
 // How long a request lives if nobody said so. Only the nodes know whether it needs approvals, and a
 // second request with a longer life would bother the approvers twice. So it gets a day from the
-// start, and is made again with less if the profile allows less. The home remembers that for a week.
+// start, and is made again with less if the profile allows less. The home remembers that for a
+// week.
 
-// A day, but no longer than the certificate that it asks for, nor than `allowed_s`. An hour at least.
+// A day, but no longer than the certificate that it asks for, nor than `allowed_s`. An hour at
+// least.
 std::uint64_t lifetime_for_approvals(const statement::Statement& statement,
                                      std::uint64_t allowed_s);
 
-// The life to try after nodes refused `lifetime_s` as too long; an hour at least. None: that was not the
-// reason, or it was an hour already.
+// The life to try after nodes refused `lifetime_s` as too long; an hour at least. None: that was
+// not the reason, or it was an hour already.
 std::optional<std::uint64_t> shorter_lifetime(const CommandError& refusal,
                                               std::uint64_t lifetime_s);
 
@@ -126,14 +129,16 @@ std::uint64_t remembered_request_lifetime(const home::Home& home,
 void remember_request_lifetime(const home::Home& home, const statement::Statement& statement,
                                std::uint64_t lifetime_s);
 
-// A client that the nodes don't know shows them its request first, and gets a pass to have it signed.
+// A client that the nodes don't know shows them its request first, and gets a pass to have it
+// signed.
 
 struct Passes {
   std::set<ed25519::Point> members;  // that gave one, or need none
   std::vector<NodeOutcome> others;   // the other members, with their reasons
 };
 
-// Before its ID token is fetched: nodes give a pass only to the client that a statement is bound to.
+// Before its ID token is fetched: nodes give a pass only to the client that a statement is bound
+// to.
 Status bind_to_client(const Client& client, statement::Statement& statement);
 
 }  // namespace quorate::operations

@@ -146,7 +146,8 @@ CommandResult<bool> take_version(Client& client, TrustStore& stored_trust, std::
   return is_new;
 }
 
-// People are usually given the hash of the newest bundle, which is version 0 here. Else all are tried.
+// People are usually given the hash of the newest bundle, which is version 0 here. Else all are
+// tried.
 CommandResult<Done> find_first(Client& client, TrustStore& stored_trust) {
   for (std::uint64_t version = 0; version <= max_versions; ++version) {
     QUORATE_CHECK(take_version(client, stored_trust, version));
@@ -172,7 +173,8 @@ void note_refusal(const Client& client, const rpc::NodeTaken& answer,
 }
 
 // A home's chain begins with the bundle that it was first given, and a node needs all after its
-// `newest`. These are the ones between, each proved by the hash in the next. Empty if one is missing.
+// `newest`. These are the ones between, each proved by the hash in the next. Empty if one is
+// missing.
 CommandResult<std::vector<Envelope>> bundles_between(Client& client, std::uint64_t newest,
                                                      statement::BundleContents next) {
   std::vector<Envelope> found;

@@ -1,5 +1,5 @@
-// Follows the chain of trust bundles, which says which roots exist. These operations take a client's
-// options instead of a Client, because a home that only reads trust folders has no roster.
+// Follows the chain of trust bundles, which says which roots exist. These operations take a
+// client's options instead of a Client, because a home that only reads trust folders has no roster.
 
 #pragma once
 
@@ -21,8 +21,9 @@ CommandResult<statement::ListRoots> known_list_roots(const Client& client,
 
 class HomeLists final : public revocation::ListHome {
  public:
-  // `client` and `stored_trust` outlive it. If `stored_trust` follows the lists of a root, it takes those as they come.
-  // The others are kept beside them, so that a later run has them when the nodes are gone.
+  // `client` and `stored_trust` outlive it. If `stored_trust` follows the lists of a root, it takes
+  // those as they come. The others are kept beside them, so that a later run has them when the
+  // nodes are gone.
   static CommandResult<std::unique_ptr<HomeLists>> open(Client& client,
                                                         home::TrustStore& stored_trust,
                                                         statement::ListRoots roots);
@@ -30,7 +31,8 @@ class HomeLists final : public revocation::ListHome {
   rpc::ConnectedNodes& nodes() { return nodes_; }
   revocation::ListExchange& exchange() { return exchange_; }
   const revocation::KnownLists& lists() const { return exchange_.lists(); }
-  // Fails if a list with a higher number was seen than the home has taken of the root that it follows.
+  // Fails if a list with a higher number was seen than the home has taken of the root that it
+  // follows.
   CommandResult<Done> check_has_newest() const;
 
   std::uint64_t now_s() const override;
@@ -58,8 +60,9 @@ struct TrustUpdate {
   std::optional<Path> from = {};              // a trust folder to read instead of asking the nodes
   std::optional<Path> to = {};                // a trust folder to write besides the home's
 };
-// Fetches the newest bundle and list, and returns the same as current_trust(). If too few nodes answer,
-// or the folder has a newer bundle, a list or a CRL that does not count, it writes the rest, and fails.
+// Fetches the newest bundle and list, and returns the same as current_trust(). If too few nodes
+// answer, or the folder has a newer bundle, a list or a CRL that does not count, it writes the
+// rest, and fails.
 CommandResult<home::TrustStore> update_trust(const ClientOptions& options, const Observer& observer,
                                              const TrustUpdate& params);
 
@@ -89,13 +92,13 @@ CommandResult<bool> take_bundle(const Observer& observer, home::TrustStore& stor
 // Takes the bundles that this home lacks from the nodes, then sends each node those that it lacks.
 CommandResult<Done> sync_bundles(Client& client, home::TrustStore& stored_trust);
 
-// Makes `stored_trust` follow the lists of the root that the newest bundle names, and returns that root.
-// Fails with `bundle_expired` or `split`.
+// Makes `stored_trust` follow the lists of the root that the newest bundle names, and returns that
+// root. Fails with `bundle_expired` or `split`.
 CommandResult<const statement::TrustRoot*> follow_bundle(home::TrustStore& stored_trust);
 
-// After an exchange of lists. Fails with `too_few_nodes` unless as many nodes have said what they hold
-// as the root's threshold, so that one of them has every list that `quorate revoke` succeeded with.
-// One node is enough for a root that is not pinned, and all are where fewer were asked.
+// After an exchange of lists. Fails with `too_few_nodes` unless as many nodes have said what they
+// hold as the root's threshold, so that one of them has every list that `quorate revoke` succeeded
+// with. One node is enough for a root that is not pinned, and all are where fewer were asked.
 // Then as HomeLists::check_has_newest().
 CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists,
                                           const statement::RootId& root_id);
@@ -103,7 +106,8 @@ CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists
 // Sends a bundle to the nodes, warns of each that refuses it, and returns how many hold it.
 CommandResult<std::size_t> publish_to_nodes(Client& client, const attestation::Envelope& envelope);
 
-// Copies the bundles, the list with its batches, and the KRL, as far as the home has them, to the trust folder `to`.
+// Copies the bundles, the list with its batches, and the KRL, as far as the home has them, to the
+// trust folder `to`.
 CommandResult<Done> write_copy(const home::TrustStore& stored_trust, const std::optional<Path>& to);
 
 // A root's signature over the list or bundle in this statement, as an envelope.

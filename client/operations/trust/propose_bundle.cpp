@@ -74,7 +74,8 @@ class PendingBundle {
   }
 
  private:
-  // Not all nodes: those without a share of a bundle root take a chain only on their operator's word.
+  // Not all nodes: those without a share of a bundle root take a chain only on their operator's
+  // word.
   CommandResult<Done> check_holders(std::size_t holders, const statement::Hash& hash) const {
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client_.known_roots().list());
     std::size_t needed = 1;

@@ -27,9 +27,10 @@ struct PublishedBundle {
   Path file;
 };
 
-// Writes the bundle of a draft to `output`, signs it with the roots and personal keys that this client
-// has, and publishes it. Fails with `pending` while others must still sign that file, and with
-// `too_few_nodes` if it is signed and kept, but fewer nodes took it than its bundle roots' threshold, or none.
+// Writes the bundle of a draft to `output`, signs it with the roots and personal keys that this
+// client has, and publishes it. Fails with `pending` while others must still sign that file, and
+// with `too_few_nodes` if it is signed and kept, but fewer nodes took it than its bundle roots'
+// threshold, or none.
 CommandResult<PublishedBundle> propose_bundle(Client& client, const BundleParams& params,
                                               const Path& output, Overwrite overwrite);
 
@@ -43,9 +44,9 @@ CommandResult<PublishedBundle> publish_signed_bundle(Client& client, const Path&
 // Signs the next trust bundle without a draft that somebody edits.
 
 // Brings the home's chain of bundles up to date, and returns whether there is one. A home without a
-// chain begins with the newest bundle at the nodes that a pinned root of purpose `bundle` has signed.
-// Fails with `usage` if the nodes hold only bundles that no such root has signed, and they are a majority
-// of the roster or could sign bundles. Of fewer it only warns.
+// chain begins with the newest bundle at the nodes that a pinned root of purpose `bundle` has
+// signed. Fails with `usage` if the nodes hold only bundles that no such root has signed, and they
+// are a majority of the roster or could sign bundles. Of fewer it only warns.
 CommandResult<bool> follow_own_bundles(Client& client);
 
 struct RenewBundleParams {
@@ -64,8 +65,8 @@ struct RenewBundleParams {
 };
 
 // The next bundle says what the newest says, with the present members of its roots. The first names
-// all pinned roots. A bundle whose signing was interrupted is finished first, because nodes that have
-// approved it refuse any other of its version. Returns none if no bundle was due, and fails as
+// all pinned roots. A bundle whose signing was interrupted is finished first, because nodes that
+// have approved it refuse any other of its version. Returns none if no bundle was due, and fails as
 // propose_bundle() does.
 CommandResult<std::optional<PublishedBundle>> renew_bundle(Client& client,
                                                            const RenewBundleParams& params);

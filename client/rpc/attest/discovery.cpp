@@ -135,7 +135,8 @@ Status check_reach(const RootSource& source, const std::vector<NodeDescription>&
                                        " answer (" + away + ")");
 }
 
-// Where the proven members are gone, those of an epoch that only a signature can prove may be there.
+// Where the proven members are gone, those of an epoch that only a signature can prove may be
+// there.
 RootSource within_reach(const RootSource& source, const rpc::UpdatedRoots& updated) {
   const auto root = updated.roots.find(source.record.root);
   if (check_reach(source, updated.answers) || root == updated.roots.end()) return source;

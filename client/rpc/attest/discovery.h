@@ -8,8 +8,9 @@
 //
 // A root is found by its key, whatever the policy and the quorum call it.
 //
-// Each Discovery reads the homes' rosters again, and has them follow the nodes' cards. Where that shows
-// the way to a node, it asks that quorum once more. The sources have the rosters as they are afterwards.
+// Each Discovery reads the homes' rosters again, and has them follow the nodes' cards. Where that
+// shows the way to a node, it asks that quorum once more. The sources have the rosters as they are
+// afterwards.
 
 #pragma once
 
@@ -120,7 +121,8 @@ struct Found {
 void add_constraints(const RootSource& source, const std::vector<rpc::NodeDescription>& answers,
                      Found& found);
 
-// agree() on what the nodes said. If none said anything, the error is why the first root is missing.
+// agree() on what the nodes said. If none said anything, the error is why the first root is
+// missing.
 Result<AgreedConstraints> terms_of(const Found& found, const std::string& profile);
 
 using QuorumHomes = std::vector<std::shared_ptr<const QuorumHome>>;

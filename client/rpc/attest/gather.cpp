@@ -31,8 +31,8 @@ class RootRequest {
  public:
   using ResultCallback = std::function<void(RootResult)>;
 
-  // `on_result` is called once, by the loop, unless the RootRequest goes before that; not to be destroyed
-  // from within. Fails as NodeConnections::make() and Coordinator::make() do.
+  // `on_result` is called once, by the loop, unless the RootRequest goes before that; not to be
+  // destroyed from within. Fails as NodeConnections::make() and Coordinator::make() do.
   static Result<std::unique_ptr<RootRequest>> begin(boost::asio::io_context& loop,
                                                     const RootSource& source,
                                                     const statement::Request& request,

@@ -30,9 +30,9 @@ bool names_more_than_a_token(P11KitUri* uri) {
   return attributes != 0 || p11_kit_uri_get_slot_id(uri) != static_cast<CK_SLOT_ID>(-1);
 }
 
-// An encoded `Sealing` has a short form, which holds only the `WrapVariant`, the seal key id and the
-// canary, and a long form with all fields. This byte introduces the long form. No `WrapVariant` has this
-// value.
+// An encoded `Sealing` has a short form, which holds only the `WrapVariant`, the seal key id and
+// the canary, and a long form with all fields. This byte introduces the long form. No `WrapVariant`
+// has this value.
 constexpr std::uint8_t longer_form = 0;
 constexpr std::size_t max_mac_key_length = 512;
 

@@ -58,7 +58,8 @@ class StandInToken final : public custody::Backend {
 
 // The root's row for a node whose identity is `own` and whose share is drawn here. Public key and
 // root id are the record's; a coefficient is chosen so that the share fits the member's place.
-// A record that does not know `recorded` has removed it: no share. `malformed` where it did not come out of a ceremony.
+// A record that does not know `recorded` has removed it: no share. `malformed` where it did not
+// come out of a ceremony.
 Result<store::RootRow> stand_in_root(ByteView record, const ed25519::Point& recorded,
                                      const ed25519::Point& own, StandInToken& token,
                                      Entropy& entropy);

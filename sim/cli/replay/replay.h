@@ -12,7 +12,8 @@
 //
 // Not run again: the steps of ceremonies (their messages are sealed to keys that are gone), what
 // the node held in its database before the recording began, and history, which is the ledger's.
-// Retirements and drills are. A new epoch, or a removal, takes effect after the batch that brought it.
+// Retirements and drills are. A new epoch, or a removal, takes effect after the batch that brought
+// it.
 
 #pragma once
 

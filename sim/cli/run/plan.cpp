@@ -104,7 +104,8 @@ std::size_t draw_liars(const RunPlan& plan, std::uint64_t drawn) {
   return drawn % (std::min(max_count, spare) + 1);
 }
 
-// A ceremony is over in a moment, and chance alone would hardly hit it. Mere load on other roots is left out.
+// A ceremony is over in a moment, and chance alone would hardly hit it. Mere load on other roots is
+// left out.
 void aim_at_dealing(RunPlan& plan) {
   std::erase_if(plan.faults, [](const Fault& fault) {
     return fault.kind == "left-ceremonies" || fault.kind == "strangers" ||
@@ -227,8 +228,8 @@ constexpr std::array all = {
     FaultKind{"load-spike", "ten times the requests at once", false, 2, 10 * second, 5, 30},
 };
 
-// Changes and attacks. A ceremony takes a tenth of a second in a run of hours, so some of the plan's
-// faults and requests are moved into one.
+// Changes and attacks. A ceremony takes a tenth of a second in a run of hours, so some of the
+// plan's faults and requests are moved into one.
 void add_changes(RunPlan& plan, const Overrides& overrides) {
   // All are drawn, so that nothing moves when one is left out.
   const std::vector<Change> changes = draw_changes(plan);

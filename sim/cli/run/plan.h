@@ -20,7 +20,8 @@
 namespace quorate::sim {
 
 // Everything that goes wrong in runs: how often, and for how long. What a kind does to the hosts
-// stands in chaos.cpp, by its name; what a disk, a token or the network can suffer, in their modules.
+// stands in chaos.cpp, by its name; what a disk, a token or the network can suffer, in their
+// modules.
 
 struct FaultKind {
   const char* name;

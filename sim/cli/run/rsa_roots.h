@@ -1,5 +1,5 @@
-// The RSA roots of a run: their dealers, honest or not, and the certificates that are asked of them.
-// The module's own.
+// The RSA roots of a run: their dealers, honest or not, and the certificates that are asked of
+// them. The module's own.
 //
 // With `--rsa`, the first root is dealt or imported as RSA, and the requests are for X.509
 // certificates. The code is the real code, with 512-bit keys (`sim/crypto`). OpenSSL verifies each
@@ -40,7 +40,8 @@ class RsaRoots {
   // For policy.toml: users may have certificates of servers under corp.example.
   static std::string profiles();
 
-  // Begins to deal or import the next root, of at most three. The first goes without lies or deaths.
+  // Begins to deal or import the next root, of at most three. The first goes without lies or
+  // deaths.
   void deal();
   // Takes each ceremony up once more.
   void resume();

@@ -5,9 +5,9 @@
 //   QUORATE_TRY(const Shrunk shrunk, shrink({.seed = 17, .bug = Bug::late_commit}, progress));
 //   ... write_case(shrunk.result) ...
 //
-// In this order, and again until nothing changes: workloads and scenes; strategies and attacks; whole kinds of faults;
-// ceremonies and interior choices; half the time; fewer clients and nodes; single faults and
-// requests.
+// In this order, and again until nothing changes: workloads and scenes; strategies and attacks;
+// whole kinds of faults; ceremonies and interior choices; half the time; fewer clients and nodes;
+// single faults and requests.
 
 #pragma once
 

@@ -1,5 +1,5 @@
-// One run: hosts, faults, requests and workloads as a plan has them, and the promises held against everything
-// that happens.
+// One run: hosts, faults, requests and workloads as a plan has them, and the promises held against
+// everything that happens.
 //
 //   const RunResult result = simulate(draw_plan(seed), {});
 //   if (!result.violations.empty()) ...

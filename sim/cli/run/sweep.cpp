@@ -10,10 +10,10 @@
 
 namespace quorate::sim {
 
-// Sweeps over the ceremonies that change a root, on the hosts and the network of a run, with all its
-// promises. Signatures are asked for all the while. Crash points are, of every node, each operation of
-// its disk, the moments before and after each write to its token, and each answer to a ceremony's step
-// before it leaves; and each step of the leader.
+// Sweeps over the ceremonies that change a root, on the hosts and the network of a run, with all
+// its promises. Signatures are asked for all the while. Crash points are, of every node, each
+// operation of its disk, the moments before and after each write to its token, and each answer to a
+// ceremony's step before it leaves; and each step of the leader.
 //
 // The same command is given again after the crash, and must finish. No request may fail when it is
 // made a second time.
@@ -39,7 +39,8 @@ namespace {
 
 constexpr std::size_t failures_told = 5;
 
-// A fixed run: the same seed and point give the same run, byte for byte. Without a point nothing crashes.
+// A fixed run: the same seed and point give the same run, byte for byte. Without a point nothing
+// crashes.
 struct Sweep {
   const char* name;
   std::function<SweptRun(Seed, const std::optional<CrashPoint>&)> run;

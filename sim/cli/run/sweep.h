@@ -33,8 +33,8 @@ struct SweepReport {
 // Told after each run.
 using SweepProgress = std::function<void(const SweepReport& interim, std::uint64_t runs_in_all)>;
 
-// `max_runs`: no more points than that, evenly spread over the run, and fewer of a long one; 0: every one.
-// Fails with `usage` for an unknown name, and names the known ones.
+// `max_runs`: no more points than that, evenly spread over the run, and fewer of a long one; 0:
+// every one. Fails with `usage` for an unknown name, and names the known ones.
 Result<SweepReport> sweep(std::string_view name, Cut cut, Seed seed, std::uint64_t max_runs = 0,
                           const SweepProgress& progress = {});
 std::vector<std::string> sweep_names();

@@ -1,8 +1,9 @@
 // The workloads that a run may have beside its requests, and how a plan with any of them is drawn.
 //
 // Such a *mixed* run has three to five members and two spare machines. At most one node is the
-// adversary's or damaged. Its time has 16 moments (sim/scenarios/cluster.h), to which all its scenes,
-// requests, changes, attacks and faults are moved. With `years`, up to 20 days lie between two.
+// adversary's or damaged. Its time has 16 moments (sim/scenarios/cluster.h), to which all its
+// scenes, requests, changes, attacks and faults are moved. With `years`, up to 20 days lie between
+// two.
 
 #pragma once
 
@@ -30,7 +31,8 @@ bool is_workload(std::string_view name);
 std::set<std::string> draw_workloads(Seed seed);
 
 void draw_mixed_quorum(RunPlan& plan, const Overrides& overrides);
-// Adds the scenes, and moves all that the plan has to its moments. What lies behind its length is dropped.
+// Adds the scenes, and moves all that the plan has to its moments. What lies behind its length is
+// dropped.
 void add_scenes(RunPlan& plan, const Overrides& overrides);
 
 }  // namespace quorate::sim

@@ -26,8 +26,8 @@ std::size_t rank_of(const std::string& status) {
   return static_cast<std::size_t>(std::ranges::find(open, status) - open.begin());
 }
 
-// Whether the promise holds for such an order: the names are the party's and sound, and `views` nodes
-// that hinder nobody have been well since then, and are not misled about any of them.
+// Whether the promise holds for such an order: the names are the party's and sound, and `views`
+// nodes that hinder nobody have been well since then, and are not misled about any of them.
 bool must_end_well(const Surroundings& around, const Wanted& wanted, Time since) {
   if (!is_served_since(around, wanted.party, since)) return false;
   const Shape& shape = around.shape;

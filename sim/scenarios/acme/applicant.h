@@ -1,6 +1,7 @@
-// An ACME client that wants one certificate from the real front end, and perhaps revokes it. It tries
-// again when a connection breaks. It also checks what the front end owes it (P5): that its order is
-// never lost and never goes back, and ends well if enough nodes are up and can see its proofs.
+// An ACME client that wants one certificate from the real front end, and perhaps revokes it. It
+// tries again when a connection breaks. It also checks what the front end owes it (P5): that its
+// order is never lost and never goes back, and ends well if enough nodes are up and can see its
+// proofs.
 
 #pragma once
 

@@ -1,5 +1,5 @@
-// The real core and store of `quorate-acme` on a disk whose power fails, with what its driver does around
-// them; and the timer that takes revocation requests from it.
+// The real core and store of `quorate-acme` on a disk whose power fails, with what its driver does
+// around them; and the timer that takes revocation requests from it.
 
 #pragma once
 
@@ -8,8 +8,8 @@
 
 namespace quorate::sim::orders {
 
-// Carries a node's validation of a challenge, probe by probe, to the internet as that node sees it. It
-// does what node/server does with `quorate-prober`. The oracle hears of each probe and reason.
+// Carries a node's validation of a challenge, probe by probe, to the internet as that node sees it.
+// It does what node/server does with `quorate-prober`. The oracle hears of each probe and reason.
 
 class Validations {
  public:

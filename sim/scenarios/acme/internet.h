@@ -1,5 +1,6 @@
-// Names with their owners, and the DNS servers and hosts behind them as each node finds them. It stands
-// where `quorate-prober` stands: a probe goes in, and its answer comes out. All of it is memory.
+// Names with their owners, and the DNS servers and hosts behind them as each node finds them. It
+// stands where `quorate-prober` stands: a probe goes in, and its answer comes out. All of it is
+// memory.
 
 #pragma once
 
@@ -28,7 +29,8 @@ inline constexpr const char* ca_identity = "ca.corp.example";
 inline constexpr const char* front_end_url = "https://acme.corp.example";
 inline constexpr std::uint64_t certificate_life_s = std::uint64_t{30} * 86'400;
 
-// The two clients with the role `acme`. Each has a key of its own, so that neither meets the other's limits.
+// The two clients with the role `acme`. Each has a key of its own, so that neither meets the
+// other's limits.
 inline constexpr const char* front_name = "front";
 inline constexpr const char* thief_name = "thief";
 
@@ -50,8 +52,9 @@ struct Shape {
 // The profile, the two clients, and where nodes may look.
 void write_files(Cluster& cluster, const Shape& shape);
 
-// An ACME client's keys, and what it signs with them. All is Ed25519 by crypto/ed25519: so it is cheap,
-// the same for the same entropy, and holds in the transparent group too. Tests use it as well.
+// An ACME client's keys, and what it signs with them. All is Ed25519 by crypto/ed25519: so it is
+// cheap, the same for the same entropy, and holds in the transparent group too. Tests use it as
+// well.
 //
 //   const Subscriber alice(entropy);                       terms.account = alice.account();
 //   const Bytes csr = csr_for(server_key, terms.names);
@@ -86,7 +89,8 @@ inline std::string flattened(const std::string& jws) {
          "\"}";
 }
 
-// Also for a certificate's key, which may sign a revocation request. What it makes is in the compact form.
+// Also for a certificate's key, which may sign a revocation request. What it makes is in the
+// compact form.
 struct Subscriber {
   ed25519::SigningKey key;
 

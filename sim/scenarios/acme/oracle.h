@@ -1,5 +1,6 @@
-// Judges a run by what really happened: what the servers showed to which node, and what the holders of
-// keys signed. It verifies no stamp, validation result or JWS, and asks none of the product's checks.
+// Judges a run by what really happened: what the servers showed to which node, and what the holders
+// of keys signed. It verifies no stamp, validation result or JWS, and asks none of the product's
+// checks.
 //
 // The thief holds t - 1 shares, so one honest node's partial signature counts as a certificate.
 

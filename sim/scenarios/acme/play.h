@@ -1,6 +1,6 @@
-// The workload `acme`. In each scene subscribers order from the real front end, while the thief attacks
-// and the root may be reshared. Then the front end may lose its power, and must still know every order
-// and revocation request.
+// The workload `acme`. In each scene subscribers order from the real front end, while the thief
+// attacks and the root may be reshared. Then the front end may lose its power, and must still know
+// every order and revocation request.
 //
 // What goes wrong beside the cluster's faults:
 //
@@ -36,8 +36,8 @@
 //
 // Its limits:
 //
-// - There is one root, and a reshare keeps its size. Accounts are `any`, and there are no invitations
-//   or roll-overs.
+// - There is one root, and a reshare keeps its size. Accounts are `any`, and there are no
+//   invitations or roll-overs.
 // - The thief does not ask the node whose identity key it stole. It could forge that node's own
 //   stamp and validation results, so such a node counts as corrupt.
 // - The timer checks revocation requests with the real `client/revocation`, but nobody signs its

@@ -7,8 +7,8 @@
 
 namespace quorate::sim::orders {
 
-// It leaves the robbed node alone: with that node's identity key it could forge the node's own stamp
-// and validation results, and the node would sign.
+// It leaves the robbed node alone: with that node's identity key it could forge the node's own
+// stamp and validation results, and the node would sign.
 Thief::Thief(const Surroundings& around, Stream stream)
     : around_(around), stream_(stream), root_(around.cluster.newest(root_name)) {
   for (const Host host : around.cluster.members_of(root_)) {

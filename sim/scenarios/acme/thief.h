@@ -1,6 +1,6 @@
-// A hostile front end. It holds t - 1 whole nodes, and in some runs one more identity key. It has hosts and
-// names of its own, and owners order through it as through any front end. It judges nothing: the oracle
-// sees what the nodes do for it.
+// A hostile front end. It holds t - 1 whole nodes, and in some runs one more identity key. It has
+// hosts and names of its own, and owners order through it as through any front end. It judges
+// nothing: the oracle sees what the nodes do for it.
 
 #pragma once
 

@@ -227,7 +227,8 @@ std::optional<Time> deal_stale_share(MaliciousNode& liar, NodeHost& node, const 
                      {.only = ceremony::Kind::reshare, .deals_stale_share = true});
 }
 
-// Nobody sees a share but by its partials: those of one off the polynomial are off by lambda·c·delta.
+// Nobody sees a share but by its partials: those of one off the polynomial are off by
+// lambda·c·delta.
 std::optional<Time> bad_new_share(MaliciousNode& liar, NodeHost& node, const ClientCall& call,
                                   Answer& answer) {
   auto* partial = std::get_if<node::PartialAnswer>(&answer);

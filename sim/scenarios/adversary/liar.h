@@ -97,8 +97,9 @@ encoding::Signed deal_by_hand(const OwnCeremony& own, const ceremony::Hellos& he
 
 // --- a whole ceremony: ceremony_lies.cpp
 
-// How a member lies through it. It deals by hand, and another deal to everybody who asks; who fetches
-// is given its core's. In the real group it does not know its share, so its deal in a reshare is guilty.
+// How a member lies through it. It deals by hand, and another deal to everybody who asks; who
+// fetches is given its core's. In the real group it does not know its share, so its deal in a
+// reshare is guilty.
 struct Course {
   bool sends_other_hellos = false;  // one for each who asks; its core's to those who fetch
   bool complains_without_cause = false;

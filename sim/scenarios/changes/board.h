@@ -1,5 +1,5 @@
-// The operators of the workload `operators`, one for each machine, and their commands, which are made
-// of client/changes. Up to t - 1 are hostile: the adversary has their nodes, keys and timers.
+// The operators of the workload `operators`, one for each machine, and their commands, which are
+// made of client/changes. Up to t - 1 are hostile: the adversary has their nodes, keys and timers.
 
 #pragma once
 
@@ -45,8 +45,8 @@ class Board {
   Cluster& cluster;
   const Hosts hostile;
   Oracle oracle{cluster, hostile};
-  // Beside the workload `revocation`, whose oracle follows all lists and bundles, only the adversary
-  // asks for those, and under that workload's root.
+  // Beside the workload `revocation`, whose oracle follows all lists and bundles, only the
+  // adversary asks for those, and under that workload's root.
   bool has_own_lists = false;
   std::string list_root;
   std::optional<changes::ChangeSet> signed_changes;

@@ -1,5 +1,5 @@
-// Knows what each operator has really approved, and which changes `approve` has confirmed. It merges
-// nothing: it asks the nodes for signatures, and holds their partials against P25 to P28.
+// Knows what each operator has really approved, and which changes `approve` has confirmed. It
+// merges nothing: it asks the nodes for signatures, and holds their partials against P25 to P28.
 
 #pragma once
 

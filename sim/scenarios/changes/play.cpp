@@ -218,7 +218,8 @@ class Play final : public Workload {
     }
   }
 
-  // Without a `victim` it is a renewal. The hostile operators always approve. Returns whether it is signed.
+  // Without a `victim` it is a renewal. The hostile operators always approve. Returns whether it is
+  // signed.
   bool sign_list(const std::string& requester, const std::string& victim, std::uint64_t valid_s,
                  const std::vector<Host>& approvers = {}) {
     Command command(cluster_, board_.desk, {.is_at_once = true},
@@ -325,7 +326,8 @@ class Play final : public Workload {
       cluster_.violate("P31", "honest operators finish with different fingerprints");
   }
 
-  // He fills the inboxes, puts himself in the proposer's place, and completes the request in secret.
+  // He fills the inboxes, puts himself in the proposer's place, and completes the request in
+  // secret.
   bool dismiss_hostile() {
     const Host host = *board_.hostile.begin();
     const Person& hostile = cluster_.person(operator_of(host));

@@ -1,9 +1,11 @@
-// The workload `operators`: all nodes follow one root, and their operators admit, dismiss, invite and
-// edit the policy together. At the end the honest ones dismiss a hostile one, who tries to stop them.
+// The workload `operators`: all nodes follow one root, and their operators admit, dismiss, invite
+// and edit the policy together. At the end the honest ones dismiss a hostile one, who tries to stop
+// them.
 //
-// The adversary has up to t - 1 operators, with their nodes and timers. It completes honest proposals
-// in secret and withholds them, publishes old changes to some nodes, steals tokens, asks for changes,
-// bundles and lists by itself, fills the inboxes, and shows different offers at a set-up.
+// The adversary has up to t - 1 operators, with their nodes and timers. It completes honest
+// proposals in secret and withholds them, publishes old changes to some nodes, steals tokens, asks
+// for changes, bundles and lists by itself, fills the inboxes, and shows different offers at a
+// set-up.
 //
 // Its limits:
 //

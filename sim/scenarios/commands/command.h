@@ -1,5 +1,5 @@
-// One run of `quorate` against the cluster. Each question to a node, and each write to the home, is a
-// step. Before any step the command may be killed, or somebody else may run a whole command.
+// One run of `quorate` against the cluster. Each question to a node, and each write to the home, is
+// a step. Before any step the command may be killed, or somebody else may run a whole command.
 
 #pragma once
 

@@ -1,5 +1,5 @@
-// `quorate root …` for the workloads' roots, with their hand-overs. Each function is one command, and
-// returns whether it would end with 0. Operators learn the newest epoch, and a ceremony that is
+// `quorate root …` for the workloads' roots, with their hand-overs. Each function is one command,
+// and returns whether it would end with 0. Operators learn the newest epoch, and a ceremony that is
 // unfinished, from the cluster.
 
 #pragma once
@@ -20,14 +20,14 @@ bool create_root(Cluster& cluster, Home& home, const std::string& root, std::str
                  const std::optional<Members>& members = {}, Fate fate = {.is_at_once = true},
                  x509::Issuing issuing = x509::Issuing::none);
 
-// These finish an unfinished ceremony in the place of a new one. Beside a leader that is at work, they
-// compete with it. To the same members a reshare is a repair.
+// These finish an unfinished ceremony in the place of a new one. Beside a leader that is at work,
+// they compete with it. To the same members a reshare is a repair.
 bool reshare(Cluster& cluster, Home& home, const std::string& root, const Members& members,
              Fate fate = {});
 bool refresh(Cluster& cluster, Home& home, const std::string& root, Fate fate = {});
 bool hand_over(Cluster& cluster, Home& home, const std::string& root, Fate fate = {});
-// Returns the nodes that took it. The shares would be destroyed only long after the run. Given again,
-// it brings the same retirement.
+// Returns the nodes that took it. The shares would be destroyed only long after the run. Given
+// again, it brings the same retirement.
 Hosts retire(Cluster& cluster, Home& home, const std::string& root, Fate fate = {});
 
 // Brings every certificate and carries every hand-over. Returns which member still waits, in

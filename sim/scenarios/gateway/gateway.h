@@ -92,8 +92,8 @@ class Callers {
 };
 
 // One browser's session through a working day, while lists and bundles change, the nodes are kept
-// from the gateway, its person is revoked, and a thief shows its statement. Returns the first decision
-// on which the second evaluator differs.
+// from the gateway, its person is revoked, and a thief shows its statement. Returns the first
+// decision on which the second evaluator differs.
 std::optional<std::string> play_working_day(Seed seed, std::uint64_t begin_s);
 
 }  // namespace quorate::sim

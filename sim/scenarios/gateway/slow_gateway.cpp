@@ -110,8 +110,8 @@ std::string objection_to_roots(const SlowGateway& gateway, const std::set<std::s
   return operators.size() < gateway.distinct_operators ? "too few operators" : "";
 }
 
-// It is from before the list that followed the one which it names; or from the minute after, and then
-// as good as if it were from before.
+// It is from before the list that followed the one which it names; or from the minute after, and
+// then as good as if it were from before.
 bool could_not_know(const SlowGateway& gateway, const json& payload) {
   std::map<std::uint64_t, std::uint64_t> lists = gateway.earlier_lists_s;
   lists[gateway.list_number] = gateway.list_issued_s;

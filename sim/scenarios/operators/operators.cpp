@@ -243,8 +243,8 @@ ceremony::Plan Operators::signed_plan(const Command& command) const {
   return plan;
 }
 
-// A command from its first attempt to its last: resumed where it broke off, proposed anew where it is
-// spoiled.
+// A command from its first attempt to its last: resumed where it broke off, proposed anew where it
+// is spoiled.
 
 void Operators::attempt(const Running& running) {
   if (is_stopped_) return;
@@ -408,8 +408,8 @@ void Operators::repair(const std::string& root) {
   bool is_needed = false;
   for (std::size_t index = 0; index < nodes_.size(); ++index) {
     const NodeHost& node = *nodes_[index];
-    // An old database may know too few of the dealers to believe that it was left out. Its token gives
-    // the keys up only when it is a member again.
+    // An old database may know too few of the dealers to believe that it was left out. Its token
+    // gives the keys up only when it is a member again.
     const bool is_stranded =
         !node.is_honest() && node.behaviour() == nullptr &&
         std::ranges::any_of(promises_.epochs().at(root), [&](const CertifiedEpoch& old) {
@@ -437,8 +437,9 @@ void Operators::repair(const std::string& root) {
   catch_up();
 }
 
-// Only its certificate tells a restored node of a share key that its database does not name. Clients
-// bring none that is older than the node's epoch, so one that was missed before the repair takes a person.
+// Only its certificate tells a restored node of a share key that its database does not name.
+// Clients bring none that is older than the node's epoch, so one that was missed before the repair
+// takes a person.
 void Operators::bring_missed_certificates() {
   for (NodeHost* node : nodes_) {
     if (node->is_honest() || node->behaviour() != nullptr) continue;

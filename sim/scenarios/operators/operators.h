@@ -1,4 +1,5 @@
-// Does to roots what their administrators, operators and timers do, through the clients' real cores.
+// Does to roots what their administrators, operators and timers do, through the clients' real
+// cores.
 //
 //   Operators operators(world, setting, promises, nodes, clients);
 //   operators.make(change);        it goes on by itself while the queue runs
@@ -7,7 +8,8 @@
 //   operators.settle();            and now P7 and P8 must hold
 //
 // Which epoch is the newest they learn from the observer. They keep within what is promised: in no
-// quorum are more members weak (the adversary's, or once without their share) than t-1 and than n-t.
+// quorum are more members weak (the adversary's, or once without their share) than t-1 and than
+// n-t.
 
 #pragma once
 

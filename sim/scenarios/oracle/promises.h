@@ -55,8 +55,10 @@
 //   Servers mark what they send, and no reason, problem document or log line has that mark.
 // - P17, stays revoked: After `revoke` has ended with 0, no threshold approves a request of that
 //   person. A node that holds her entry takes no login, order or approval of hers. Her living
-//   certificates are on the list and on every later list and CRL, and her key is on every KRL. A released
-//   name or a bundle's version gets no other content, and a retired root signs only CRLs. The CRLs of one revocation root
+//   certificates are on the list and on every later list and CRL, and her key is on every KRL. A
+//   released
+//   name or a bundle's version gets no other content, and a retired root signs only CRLs. The CRLs
+//   of one revocation root
 //   have rising numbers.
 // - P18, nothing invented: No signed list adds what its requester may not add. No honest node takes
 //   a list of the adversary's own root. A search of all ledgers gives nobody's certificate to
@@ -69,8 +71,8 @@
 // - P21, no node's word alone: A roster takes only members of proven records, with names and
 //   addresses that they signed. No client believes an approval, a decline, a request or an offer of
 //   a login that only hostile nodes show.
-// - P22, letters last: A letter that an honest node has shown is there after every crash and at every replica, with its
-//   approval and its declines.
+// - P22, letters last: A letter that an honest node has shown is there after every crash and at
+//   every replica, with its approval and its declines.
 // - P23, charged once: Without `--accept-clock`, no request is charged twice, and no serial serves
 //   two living certificates. That holds under pruning, erasing, migration and wrong clocks.
 // - P24, one node: The replicas of a node together exceed no rate limit. None changes a row outside

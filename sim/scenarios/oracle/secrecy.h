@@ -96,8 +96,8 @@ class Span {
 
 class Secrecy {
  public:
-  // The adversary has this node from now on: what it deals and is dealt, and its share of every epoch
-  // but those whose transcripts are `destroyed`.
+  // The adversary has this node from now on: what it deals and is dealt, and its share of every
+  // epoch but those whose transcripts are `destroyed`.
   void corrupt(const ed25519::Point& node, std::set<encoding::Hash> destroyed = {});
   // An epoch came to be, by a ceremony of any kind.
   void certified(const ceremony::SignedTranscript& transcript, const ceremony::EpochRecord& record);
@@ -108,8 +108,8 @@ class Secrecy {
                                    const node::PartialAnswer& answer);
 
  private:
-  // The coefficients of each epoch are secrets of their own. How they follow from the deals and from
-  // the epoch before is public: forms that are known to be zero.
+  // The coefficients of each epoch are secrets of their own. How they follow from the deals and
+  // from the epoch before is public: forms that are known to be zero.
   struct Known {
     std::vector<ceremony::EpochRecord> epochs;
     Span span;

@@ -1,5 +1,5 @@
-// People's commands, made of the client's cores. Each begins by letting the home's roster follow the
-// quorum, and then reaches a node only at an address that this roster has.
+// People's commands, made of the client's cores. Each begins by letting the home's roster follow
+// the quorum, and then reaches a node only at an address that this roster has.
 
 #pragma once
 
@@ -20,7 +20,8 @@ class Clients {
   // These three return whether there is a signature.
   bool get_certificate(const std::string& person);
   bool log_in(const std::string& guest);
-  // With the approvals in the inboxes. A greedy requester adds their own, any that one node has, and one that a revoked approver hands over.
+  // With the approvals in the inboxes. A greedy requester adds their own, any that one node has,
+  // and one that a revoked approver hands over.
   bool sign_waiting(const signing::PendingId& id, bool is_greedy);
 
   // Leaves a request for a file's signature in the inboxes.

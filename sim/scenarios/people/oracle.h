@@ -1,5 +1,5 @@
-// Knows what each operator has written, who has really approved, and which cards each key has signed.
-// It verifies no signature and reads no policy.
+// Knows what each operator has written, who has really approved, and which cards each key has
+// signed. It verifies no signature and reads no policy.
 
 #pragma once
 

@@ -1,5 +1,5 @@
-// The workload `people`: people's commands, operators' decisions and moves, in a random order. At the
-// end every operator admits everybody, and all must be served.
+// The workload `people`: people's commands, operators' decisions and moves, in a random order. At
+// the end every operator admits everybody, and all must be served.
 //
 // What goes wrong beside the cluster's faults:
 //

@@ -1,5 +1,5 @@
-// What clients ask of one replica or another. The oracle is told of each answer. Whether a refusal is
-// in order, only the caller knows.
+// What clients ask of one replica or another. The oracle is told of each answer. Whether a refusal
+// is in order, only the caller knows.
 
 #pragma once
 

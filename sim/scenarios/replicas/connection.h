@@ -2,7 +2,8 @@
 // server. As with that driver, run() within a transaction never fails: a later call does.
 //
 // A turn is one call of a core, and the simulator has one thread. So whatever happens during a turn
-// happens in `Wiring::at`, which may cut this connection, let other replicas work, and replace servers.
+// happens in `Wiring::at`, which may cut this connection, let other replicas work, and replace
+// servers.
 
 #pragma once
 
@@ -53,7 +54,8 @@ class Instance {
   void stop();
   void start();
 
-  // Meanwhile each wait for the standby is cancelled: the commit is visible, and reported as failed.
+  // Meanwhile each wait for the standby is cancelled: the commit is visible, and reported as
+  // failed.
   void lose_standby();
   // It catches up with the next commit.
   void regain_standby() { is_standby_away_ = false; }

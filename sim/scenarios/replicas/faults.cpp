@@ -5,7 +5,8 @@
 namespace quorate::sim::replicated {
 namespace {
 
-// A new replica, after a failover, needs the most: all begin a round, prove in it, and note the others.
+// A new replica, after a failover, needs the most: all begin a round, prove in it, and note the
+// others.
 constexpr int max_rounds_to_serve = 6;
 
 }  // namespace

@@ -21,14 +21,15 @@ class Faults {
 
   // One request or a few, a description or a heartbeat, at this replica.
   void work_at(Replica& replica);
-  // One fault may strike this replica during `work`. If others get to work meanwhile, one of them may
-  // be given to `rival`.
+  // One fault may strike this replica during `work`. If others get to work meanwhile, one of them
+  // may be given to `rival`.
   using Rival = std::function<void(Replica& other)>;
   void trouble(Replica& replica, const std::function<void()>& work, const Rival& rival = {});
   // Another replica is given to `rival` just before this one asks for the lock.
   void race(Replica& replica, const std::function<void()>& work, const Rival& rival);
 
-  // In this replica's next turns, whoever has asked for them, it may die, or the server may fail over.
+  // In this replica's next turns, whoever has asked for them, it may die, or the server may fail
+  // over.
   void ambush(Replica& replica);
   static void disarm(Replica& replica);
 
@@ -38,8 +39,8 @@ class Faults {
   // To a copy that may lack commits. The old primary stays, and some replicas may still reach it.
   void fail_over_to(const Copy& copy);
 
-  // All faults end, and all machines get the node's files. If the replicas don't serve from the primary, the
-  // operator returns to the former one. They must serve from one of the two (P5).
+  // All faults end, and all machines get the node's files. If the replicas don't serve from the
+  // primary, the operator returns to the former one. They must serve from one of the two (P5).
   void heal();
 
  private:

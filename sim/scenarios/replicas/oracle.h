@@ -1,9 +1,9 @@
 // Holds the replicas of a node to what one process would do. It hears of each leaf that any server
-// commits, and of each answer that leaves a replica. It reads no proof file, and none of the replicas'
-// own tables.
+// commits, and of each answer that leaves a replica. It reads no proof file, and none of the
+// replicas' own tables.
 //
-// A database may lose commits without any promise being broken. That happens only when a replica then
-// shows or signs something that contradicts an earlier answer.
+// A database may lose commits without any promise being broken. That happens only when a replica
+// then shows or signs something that contradicts an earlier answer.
 
 #pragma once
 

@@ -231,7 +231,8 @@ class Scenes {
     work_for(2, 6);
   }
 
-  // One replica's verdict is visible, and not on the standby. Another replica is asked what it sees.
+  // One replica's verdict is visible, and not on the standby. Another replica is asked what it
+  // sees.
   void cancel_waits() {
     Replica& first = faults_.any_replica();
     const std::vector<Session> sessions = clients_.open_sessions(first, 1);
@@ -378,7 +379,8 @@ class Scenes {
     if (dismisses) site_.oracle.dismissed(visitor);
   }
 
-  // With a clock that is far off a replica must write nothing, or the auditor finds time going back.
+  // With a clock that is far off a replica must write nothing, or the auditor finds time going
+  // back.
   void set_clock() {
     Replica& replica = faults_.any_replica();
     const auto off_s = static_cast<std::int64_t>(

@@ -1,5 +1,5 @@
-// The workload `replicas`: one node of the cluster runs on several machines. All other workloads reach
-// it through a load balancer, and this one asks its replicas one by one.
+// The workload `replicas`: one node of the cluster runs on several machines. All other workloads
+// reach it through a load balancer, and this one asks its replicas one by one.
 //
 // What goes wrong beside the cluster's faults:
 //

@@ -1,6 +1,6 @@
 // One node of the cluster after its move to a database server: its replicas' machines, their load
-// balancer, and the database's servers. Each replica is a real core. They share the node's token, and
-// its disk for the archive.
+// balancer, and the database's servers. Each replica is a real core. They share the node's token,
+// and its disk for the archive.
 
 #pragma once
 

@@ -1,6 +1,6 @@
 // Checks P17, that what is revoked, released or retired stays so, and P18, that nothing is revoked
-// but what somebody who may has asked for. It is told what was signed and which commands ended well,
-// and holds each promise only within the bounds that docs/protocol/security.md gives it.
+// but what somebody who may has asked for. It is told what was signed and which commands ended
+// well, and holds each promise only within the bounds that docs/protocol/security.md gives it.
 
 #pragma once
 

@@ -57,7 +57,8 @@ std::string revoke_people(Stage& stage, const std::string& root) {
   return is_erased ? "" : revoked.problem;
 }
 
-// No member waits. A keeper with an empty home renews each list, gets its CRL and KRL, and revokes people.
+// No member waits. A keeper with an empty home renews each list, gets its CRL and KRL, and revokes
+// people.
 void check_lists_live(Stage& stage) {
   Cluster& cluster = stage.cluster;
   // Nobody repairs these roots, so a damaged member may be missed. So may a member of a fork.

@@ -1,5 +1,5 @@
-// The workload `revocation`: an opening, some commands at random, and then the end, without faults. It revokes its
-// own people, by name or by key, and those of the other workloads.
+// The workload `revocation`: an opening, some commands at random, and then the end, without faults.
+// It revokes its own people, by name or by key, and those of the other workloads.
 //
 // Most ways to lose a revocation need three or four particular events in order, which chance alone
 // would seldom bring together. So its first scene is one such sequence. In half of the runs those

@@ -1,5 +1,5 @@
-// The people, policy and roots of the workload `revocation`, and the commands with which they get what
-// can be revoked.
+// The people, policy and roots of the workload `revocation`, and the commands with which they get
+// what can be revoked.
 
 #pragma once
 
@@ -28,7 +28,8 @@ inline constexpr const char* last_leaver = "zoe";
 // What the adversary's node, the first, makes of its notes for a hand-over.
 enum class Notes { true_ones, empty, with_own_list_root };
 
-// With `yes`, every certificate is an issuing CA for mutual TLS, and every release has an image too.
+// With `yes`, every certificate is an issuing CA for mutual TLS, and every release has an image
+// too.
 enum class Integrations { no, yes };
 
 struct Stage {

@@ -12,9 +12,9 @@
 
 namespace quorate::sim::years {
 
-// Remembers what one node has approved, however much that node prunes and erases. A node charges its
-// limits with the first approval that it writes for a request. So a second approval in its ledger,
-// under the same policy and lists, is a second charge.
+// Remembers what one node has approved, however much that node prunes and erases. A node charges
+// its limits with the first approval that it writes for a request. So a second approval in its
+// ledger, under the same policy and lists, is a second charge.
 
 class Oracle {
  public:
@@ -127,8 +127,8 @@ Settings draw_settings(Seed seed) {
   return settings;
 }
 
-// Most faults do harm only in a particular order, so each scene is a short script. It begins and ends
-// with a node that is up, a right clock and a disk that works.
+// Most faults do harm only in a particular order, so each scene is a short script. It begins and
+// ends with a node that is up, a right clock and a disk that works.
 class Play final : public Life {
  public:
   explicit Play(Cluster& its_cluster)

@@ -1,5 +1,5 @@
-// The workload `years`: months pass between the cluster's moments, and all nodes prune, erase and archive.
-// One of them also lives through these scenes:
+// The workload `years`: months pass between the cluster's moments, and all nodes prune, erase and
+// archive. One of them also lives through these scenes:
 //
 // - a clock ahead: The clock is up to 400 days ahead for some hours. Then a living request comes
 //   again.

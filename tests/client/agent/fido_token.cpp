@@ -1,5 +1,5 @@
-// A FIDO authenticator in software, for SSH_SK_PROVIDER: Ed25519, always touched, and its key handle
-// is the secret key. The interface is that of OpenSSH's PROTOCOL.u2f, from 9.1 on.
+// A FIDO authenticator in software, for SSH_SK_PROVIDER: Ed25519, always touched, and its key
+// handle is the secret key. The interface is that of OpenSSH's PROTOCOL.u2f, from 9.1 on.
 
 #include <sodium.h>
 

@@ -1,4 +1,5 @@
-// The commands that take no options, and what goes with approvals from afar, as far as they need no node.
+// The commands that take no options, and what goes with approvals from afar, as far as they need no
+// node.
 
 #include <gmock/gmock.h>
 

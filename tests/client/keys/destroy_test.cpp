@@ -14,8 +14,8 @@ namespace {
 
 using KeyDestruction = Workshop;
 
-// In a process that permissions hold for, also where root runs the tests. It gives up its capabilities and stays
-// who it is: another user could not enter a private TMPDIR.
+// In a process that permissions hold for, also where root runs the tests. It gives up its
+// capabilities and stays who it is: another user could not enter a private TMPDIR.
 bool holds_unprivileged(bool (*claim)(const testing::TemporaryFolder&)) {
   const pid_t child = ::fork();
   if (child == 0) {

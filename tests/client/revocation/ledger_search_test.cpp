@@ -1,4 +1,5 @@
-// Whose a certificate is when ledgers disagree, whether enough were read, and what a typed serial means.
+// Whose a certificate is when ledgers disagree, whether enough were read, and what a typed serial
+// means.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -76,7 +77,8 @@ TEST_F(Whose, IsHersOnTheWordOfOneLedgerButNotWithoutLimit) {
   EXPECT_EQ(report.found.in_doubt.size(), 7U);
 }
 
-// Each of alpha's approvals has ended by its own profile, so no index finds it, but together they live.
+// Each of alpha's approvals has ended by its own profile, so no index finds it, but together they
+// live.
 TEST_F(Whose, IsNotHersByApprovalsThatWereSelectedWithoutThoseOfOtherLedgers) {
   const TestRequest his = ask_tls();
   for (Node* node : {&bravo, &charlie}) {

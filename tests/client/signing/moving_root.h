@@ -1,5 +1,5 @@
-// A root of 2 of 3 in a roster of five, whose ceremonies end at some nodes only, and a client's cores
-// on a wire without delay: the clock moves only when they wait.
+// A root of 2 of 3 in a roster of five, whose ceremonies end at some nodes only, and a client's
+// cores on a wire without delay: the clock moves only when they wait.
 
 #pragma once
 
@@ -67,8 +67,8 @@ class MovingRoot : public ::testing::Test {
         shown_to);
   }
 
-  // These two describe a far epoch of the root's key that they hold alone, show its certificate, and
-  // answer nothing else. A refresh of a made-up base takes no share.
+  // These two describe a far epoch of the root's key that they hold alone, show its certificate,
+  // and answer nothing else. A refresh of a made-up base takes no share.
   void forge(const Hosts& two) {
     ceremony::WholeCeremony whole = ceremony::run(2, 2, world.entropy);
     const std::vector<std::size_t> hosts(two.begin(), two.end());

@@ -53,7 +53,8 @@ TEST(SigningKey, SignaturesHaveSixtyFourBytes) {
   EXPECT_FALSE(verifies(key.public_key(), {}, {}));
 }
 
-// Often enough for no table, a small one and a large one; and again after more keys than are remembered.
+// Often enough for no table, a small one and a large one; and again after more keys than are
+// remembered.
 TEST(SigningKey, IsJudgedAlikeHoweverOftenItCameAndHoweverManyCameBetween) {
   const SigningKey key = any_key(1);
   const Signature signature = key.sign(bytes_of("message"));

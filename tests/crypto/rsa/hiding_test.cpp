@@ -1,5 +1,5 @@
-// A reshare signs as well with short coefficients as with long ones, and then gives the dealers' shares
-// away. So these tests look at the deals. The lengths are those of docs/protocol/dealing.md.
+// A reshare signs as well with short coefficients as with long ones, and then gives the dealers'
+// shares away. So these tests look at the deals. The lengths are those of docs/protocol/dealing.md.
 
 #include <gtest/gtest.h>
 
@@ -44,7 +44,8 @@ class RsaReshareHiding : public ::testing::Test {
     return all;
   }
 
-  // What each receiver gets from a dealer with this share, whose random bytes are these a_1, a_2, ...
+  // What each receiver gets from a dealer with this share, whose random bytes are these a_1, a_2,
+  // ...
   std::vector<Integer> received(const Target& target, const Integer& share,
                                 const std::vector<Integer>& coefficients) const {
     Change change{base_of(target).sharing, false, target.threshold, target.members};
@@ -67,7 +68,8 @@ class RsaReshareHiding : public ::testing::Test {
   }
 
   // Whether a dealer with another share, as far off as another private exponent can put it, could
-  // have dealt the same to the receivers 1 and 2, with coefficients that differ by under 2^(R - 165).
+  // have dealt the same to the receivers 1 and 2, with coefficients that differ by under 2^(R -
+  // 165).
   bool two_receivers_learn_nothing() {
     const Dealt base = base_of(three_of_four);
     const Integer share = base.shares[0].secret.publish();

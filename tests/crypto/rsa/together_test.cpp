@@ -63,7 +63,8 @@ TEST_F(RsaTogether, ZeroOnBothSidesIsNotEqualEnough) {
 }
 
 // The exponent 2 D comes from the number of members. A signer computes it, draws for its check, and
-// only then begins the check: so a member too many until the draw is a fault in that exponent alone.
+// only then begins the check: so a member too many until the draw is a fault in that exponent
+// alone.
 class MemberTooManyUntilTheDraw : public Entropy {
  public:
   explicit MemberTooManyUntilTheDraw(Sharing& sharing)

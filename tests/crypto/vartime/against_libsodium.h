@@ -1,4 +1,5 @@
-// Any bytes as a case in which both builds of the curve must say what libsodium says: for the tests and the fuzzer.
+// Any bytes as a case in which both builds of the curve must say what libsodium says: for the tests
+// and the fuzzer.
 
 #pragma once
 
@@ -93,8 +94,9 @@ inline bool sums_alike(const vartime::Curve& curve, ByteView input) {
          sum.x == curve.decode(sum.encoding)->x;
 }
 
-// 67 bytes: a signature by key and nonce with any torsion, where verifiers with and without the cofactor differ; and the same with a
-// bit flipped. Often enough that the key gets its table. None where the verdicts differ; else libsodium's of the first.
+// 67 bytes: a signature by key and nonce with any torsion, where verifiers with and without the
+// cofactor differ; and the same with a bit flipped. Often enough that the key gets its table. None
+// where the verdicts differ; else libsodium's of the first.
 inline std::optional<bool> verifies_alike(ByteView input) {
   const Bytes32 secret = sodium_reduced(input.first(32));
   const Bytes32 nonce = sodium_reduced(input.subspan(32, 32));

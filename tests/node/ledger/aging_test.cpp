@@ -1,5 +1,5 @@
-// Old leaves: finding their statements, erasing their texts, and the archive. What a power cut does to
-// it is in tests/sim/world/archive_test.cpp.
+// Old leaves: finding their statements, erasing their texts, and the archive. What a power cut does
+// to it is in tests/sim/world/archive_test.cpp.
 
 #include <fstream>
 #include <set>

@@ -1,5 +1,5 @@
-// Two processes with one database and one archive. They work one after the other, as the server's lock
-// would make them, and one can be frozen at a call of the file system.
+// Two processes with one database and one archive. They work one after the other, as the server's
+// lock would make them, and one can be frozen at a call of the file system.
 
 #pragma once
 

@@ -69,7 +69,8 @@ inline std::string people_of_example() {
          quoted(erin_key()) + "]\n";
 }
 
-// The example of docs/reference/policy.md, with people enough for its approvals. Line 1 is `version = 1`.
+// The example of docs/reference/policy.md, with people enough for its approvals. Line 1 is `version
+// = 1`.
 inline std::string example() {
   return people_of_example() + R"([[group]]
 name = "engineers"

@@ -1,6 +1,6 @@
-// Tokens as identity providers and CI systems make them, judged by what docs/use/identity-providers.md
-// recommends for each. Their shapes are those of the providers' public documentation, with names and
-// keys of our own.
+// Tokens as identity providers and CI systems make them, judged by what
+// docs/use/identity-providers.md recommends for each. Their shapes are those of the providers'
+// public documentation, with names and keys of our own.
 
 #include <gmock/gmock.h>
 

@@ -1,5 +1,5 @@
-// Restarts, failovers and restored copies: no replica serves from a database that lacks a commit which
-// one of them has acted on, and all serve again from one that lacks none.
+// Restarts, failovers and restored copies: no replica serves from a database that lacks a commit
+// which one of them has acted on, and all serve again from one that lacks none.
 
 #include "tests/node/replication/test_node.h"
 

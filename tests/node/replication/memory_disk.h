@@ -14,8 +14,9 @@ namespace quorate::testing {
 // It has one folder, and knows a file by its last name.
 class MemoryDisk final : public sql::Files {
  public:
-  // Each call that changes the disk is a step. After `good` more of them, the next `bad` fail. A write
-  // that fails is half done, and a sync that fails never writes that file's data, as on Linux.
+  // Each call that changes the disk is a step. After `good` more of them, the next `bad` fail. A
+  // write that fails is half done, and a sync that fails never writes that file's data, as on
+  // Linux.
   static constexpr int for_good = std::numeric_limits<int>::max();
   void fail_steps(int good, int bad = for_good);
   void heal() { fail_steps(0, 0); }

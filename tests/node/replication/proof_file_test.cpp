@@ -30,7 +30,8 @@ class ProofFileTest : public ::testing::Test {
     return ProofFile::open(files, {name, "1.2.3", "node"}, origin, entropy_);
   }
 
-  // Saves sizes 1 to 4 with a new process for the third, until a save fails. The last that succeeded.
+  // Saves sizes 1 to 4 with a new process for the third, until a save fails. The last that
+  // succeeded.
   std::uint64_t save_until_it_fails(MemoryDisk& disk) {
     std::uint64_t saved = 0;
     for (int process = 0; process < 2; ++process) {

@@ -1,5 +1,5 @@
-// Which database a node's folder leads to, as far as that is decided without a server. tests/replicas
-// has the rest.
+// Which database a node's folder leads to, as far as that is decided without a server.
+// tests/replicas has the rest.
 
 #include "node/server/database.h"
 

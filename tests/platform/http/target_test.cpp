@@ -55,7 +55,8 @@ TEST(Target, IsRefusedWhereTwoProgramsCouldReadItDifferently) {
   }
 }
 
-// Whoever lets it through must ask what it would be with a slash, and there is no other surprise in it.
+// Whoever lets it through must ask what it would be with a slash, and there is no other surprise in
+// it.
 TEST(Target, KeepsAnEscapedSlashForThoseWhoAskForIt) {
   const auto kept = parse_target("/a%20b/c%2fd%2Fe?q", EscapedSlash::kept);
   ASSERT_TRUE(kept) << kept.error().message;

@@ -1,6 +1,6 @@
 // `quorate-gateway init`: makes the gateway's client homes and cards, waits until the quorums have
-// admitted it, and writes its settings, its policy and the proxy's file. Until then it changes nothing
-// that a running gateway reads. It can be repeated, and overwrites no file that was edited.
+// admitted it, and writes its settings, its policy and the proxy's file. Until then it changes
+// nothing that a running gateway reads. It can be repeated, and overwrites no file that was edited.
 
 #pragma once
 

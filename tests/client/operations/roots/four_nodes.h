@@ -1,4 +1,5 @@
-// A roster of alpha, bravo, charlie and delta, all of which answer, and roots that the first three hold.
+// A roster of alpha, bravo, charlie and delta, all of which answer, and roots that the first three
+// hold.
 
 #pragma once
 

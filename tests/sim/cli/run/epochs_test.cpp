@@ -1,5 +1,5 @@
-// Runs in which epochs change, planned by hand: each ceremony ends well in peace, no strategy breaks a
-// promise, and the promises are broken where a bug lets a strategy through.
+// Runs in which epochs change, planned by hand: each ceremony ends well in peace, no strategy
+// breaks a promise, and the promises are broken where a bug lets a strategy through.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

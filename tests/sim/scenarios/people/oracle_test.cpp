@@ -1,4 +1,5 @@
-// The oracle of runs with people sees each kind of violation, and passes the nearest case that is none.
+// The oracle of runs with people sees each kind of violation, and passes the nearest case that is
+// none.
 
 #include "sim/scenarios/people/oracle.h"
 

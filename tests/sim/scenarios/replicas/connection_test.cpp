@@ -1,5 +1,5 @@
-// The simulated server loses and keeps commits as PostgreSQL does. If it were kinder, runs would prove
-// nothing.
+// The simulated server loses and keeps commits as PostgreSQL does. If it were kinder, runs would
+// prove nothing.
 
 #include "sim/scenarios/replicas/connection.h"
 

@@ -1,4 +1,5 @@
-// The oracle of the runs with replicas sees each kind of breach, also those for which no bug is planted.
+// The oracle of the runs with replicas sees each kind of breach, also those for which no bug is
+// planted.
 
 #include "sim/scenarios/replicas/oracle.h"
 
