@@ -67,7 +67,7 @@ Reply Engine::new_account(const Post& post) {
   if (only_existing != nullptr && only_existing->get<bool>()) {
     return refuse("accountDoesNotExist", 400, "this key has no account");
   }
-  if (known) return unauthorized("this key was replaced, and gets no account again");
+  if (known) return unauthorized("this key was replaced and can't be used for an account again");
 
   Account account{post.key.account(), post.key.jwk(), {}};
   QUORATE_TRY(account.contacts, contacts_in(post.payload, "[]"));
@@ -106,7 +106,7 @@ OrProblem<Invitation> Engine::invitation_for(const Post& post) {
   }
   std::optional<Invitation> invitation = store_.invitation(*jws->key_id, now_.unix_s);
   if (!invitation || !jose::verify_mac(*jws, invitation->key.expose())) {
-    return unauthorized("the invitation is unknown, used up or over, or it has another key");
+    return unauthorized("the invitation is unknown, used up or expired, or the MAC key is wrong");
   }
   if (!is_jwk_of(jws->payload, post.key)) {
     return unauthorized("`externalAccountBinding` is for another account key");
@@ -155,7 +155,7 @@ Reply Engine::change_key(const Post& post) {
   if (const std::optional<Account> other = store_.account_by_key(key.account())) {
     if (other->jwk != key.jwk()) {
       return refuse("badPublicKey", 400,
-                    "the new key was replaced once, and gets no account again");
+                    "the new key was replaced earlier and can't be used for an account again");
     }
     Refusal conflict = refuse("malformed", 409, "the new key has an account already");
     conflict.value().headers = {{"Location", account_url(other->id)}};

@@ -53,7 +53,7 @@ Result<acme::ValidationResult> validation_result_in(const encoding::Signed& answ
   QUORATE_TRY(const ed25519::Point key, ed25519::Point::parse(node));
   QUORATE_TRY(acme::ValidationResult result,
               acme::verify_validation_result(answer, key, validation.order, validation.place));
-  if (result.seen.method != validation.method) return fail(Code::malformed, "another method");
+  if (result.seen.method != validation.method) return fail(Code::malformed, "wrong challenge type");
   return result;
 }
 
@@ -123,7 +123,7 @@ void Engine::on_validation(const CallOrigin& asker,
       found == validations_.end() ? nullptr : validator_at(found->second, asker.node);
   if (validator == nullptr || validator->step != Step::asked) return;
   const Validation& validation = found->second;
-  NodeFailure response{"", 0, "its sighting is wrong"};
+  NodeFailure response{"", 0, "its validation result is invalid"};
   if (const auto* refusal = std::get_if<NodeFailure>(&answer)) {
     response = *refusal;
   } else if (auto result =
@@ -194,7 +194,8 @@ void Engine::accept_name(std::uint64_t number) {
     for (Validator& validator : validations_.at(other->second).validators) {
       if (results.contains(validator.node) || validator.step == Step::gave_up) continue;
       if (validator.step == Step::saw || !validator.said) {
-        validator.said = NodeFailure{validator.name, 0, "did not see another name of this order"};
+        validator.said =
+            NodeFailure{validator.name, 0, "did not validate another name in this order"};
       }
       validator.step = Step::gave_up;
       timers_.set({Subject::validation, other->second}, now_.steady_ms);
@@ -298,7 +299,7 @@ Reply Engine::serve_authorization(const Post& post, const PathParts& path) {
 
 Reply Engine::answer_challenge(const Post& post, StoredOrder& order, std::size_t index,
                                acme::Method method) {
-  if (now_.unix_s >= order.row.ends_s) return malformed("the order has ended; make a new one");
+  if (now_.unix_s >= order.row.ends_s) return malformed("the order has expired; create a new one");
   QUORATE_TRY(const Root* root, root_of(order.order.terms));
   const auto own = validations_by_subscriber_.find(order.row.subscriber);
   if (own != validations_by_subscriber_.end() && own->second >= max_validations_per_subscriber) {

@@ -134,7 +134,7 @@ void Engine::resume() {
 OrProblem<const Root*> Engine::root_of(const acme::OrderParams& params) const {
   const auto known = roots_.find(params.root);
   if (known == roots_.end() || known->second.id != params.root_id || known->second.chain.empty()) {
-    return unavailable("the root " + params.root + " can't be asked now");
+    return unavailable("the root " + params.root + " is currently unavailable");
   }
   return &known->second;
 }
@@ -169,14 +169,14 @@ void Engine::on(RootKnown& event) {
 void Engine::on(Stamped& event) {
   const std::optional<CallOrigin> asker = take_call_origin(event.call);
   if (!asker) return;
-  if (asker->subject != Subject::opening) return on_no(*asker, {"", 0, "a wrong answer"});
+  if (asker->subject != Subject::opening) return on_no(*asker, {"", 0, "unexpected response"});
   on_stamp(*asker, event);
 }
 
 void Engine::on(Validated& event) {
   const std::optional<CallOrigin> asker = take_call_origin(event.call);
   if (!asker) return;
-  if (asker->subject != Subject::validation) return on_no(*asker, {"", 0, "a wrong answer"});
+  if (asker->subject != Subject::validation) return on_no(*asker, {"", 0, "unexpected response"});
   on_validation(*asker, std::move(event.result));
 }
 
@@ -194,14 +194,14 @@ void Engine::on(Silent& event) {
 void Engine::on(SignatureMade& event) {
   const std::optional<CallOrigin> asker = take_call_origin(event.call);
   if (!asker) return;
-  if (asker->subject != Subject::issuance) return on_no(*asker, {"", 0, "a wrong answer"});
+  if (asker->subject != Subject::issuance) return on_no(*asker, {"", 0, "unexpected response"});
   on_signature(asker->number, event.signature);
 }
 
 void Engine::on(SigningFailed& event) {
   const std::optional<CallOrigin> asker = take_call_origin(event.call);
   if (!asker) return;
-  if (asker->subject != Subject::issuance) return on_no(*asker, {"", 0, "a wrong answer"});
+  if (asker->subject != Subject::issuance) return on_no(*asker, {"", 0, "unexpected response"});
   for (NodeFailure& response : event.nodes) {
     if (response.code != 0) continue;
     log(Log::Level::warning,

@@ -27,7 +27,7 @@ Result<Invitation> decode_invitation(std::string_view id, ByteView bytes) {
   encoding::Reader in(bytes);
   Invitation invitation{std::string(id), {}, {}};
   QUORATE_TRY(const std::uint8_t version, in.u8("version"));
-  if (version != 1) return fail(Code::malformed, "an invitation of another version");
+  if (version != 1) return fail(Code::malformed, "unsupported invitation version");
   QUORATE_TRY(invitation.terms.name, in.text(invitation_name_limit, "name"));
   QUORATE_TRY(invitation.terms.uses, in.u32("uses"));
   QUORATE_TRY(invitation.terms.until_s, in.u64("until"));
@@ -43,9 +43,10 @@ Result<Invitation> add_invitation(const std::filesystem::path& folder, Invitatio
                                   Entropy& entropy) {
   if (options.name.empty() || options.name.size() > invitation_name_limit ||
       !is_printable(options.name)) {
-    return fail(Code::usage, "an invitation's name has 1 to 64 characters of printable ASCII");
+    return fail(Code::usage,
+                "an invitation's name must have 1 to 64 characters of printable ASCII");
   }
-  if (options.uses == 0) return fail(Code::usage, "an invitation has at least one use");
+  if (options.uses == 0) return fail(Code::usage, "an invitation must allow at least one use");
   ByteArray<16> id{};
   entropy.fill(id);
   Invitation invitation{to_hex(id), std::move(options), {}};

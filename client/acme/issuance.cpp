@@ -99,7 +99,7 @@ OrProblem<Issuance> Engine::prepare_issuance(const StoredOrder& order, const std
   }
   QUORATE_TRY(const Root* root, root_of(order.order.terms));
   if (order.order.terms.valid_before > root->chain_ends_s)
-    return unauthorized("the root's chain now ends before this certificate would; order again");
+    return unauthorized("the root's chain now expires before this certificate would; order again");
   Result<Bytes> to_be_signed = statement::certificate_to_be_signed(*statement, root->issuer);
   if (!to_be_signed) return bad_csr(to_be_signed.error().message);
   acme::Evidence evidence{order.order, jwk, jws, chosen_validations(order, *root, failures)};
@@ -107,7 +107,8 @@ OrProblem<Issuance> Engine::prepare_issuance(const StoredOrder& order, const std
   for (const acme::NodeValidation& validation : evidence.witnesses)
     witnesses.push_back(validation.node);
   if (witnesses.size() < root->threshold) {
-    return unauthorized("too few of the nodes that saw the proofs are members still; order again");
+    return unauthorized(
+        "too few of the nodes that validated the names are still members; order again");
   }
   const Result<statement::Request> request = acme::request_for(*statement, std::move(evidence));
   if (!request) return bad_csr(request.error().message);

@@ -36,7 +36,7 @@ Json subproblem_for(const std::string& type, const std::string& value, const Err
 OrProblem<Identifiers> identifiers_in(const Json& payload) {
   const Json* list = member_of(payload, "identifiers");
   if (list == nullptr || !list->is_array() || list->empty()) {
-    return malformed("`identifiers` must be a list of at least one");
+    return malformed("`identifiers` must be a non-empty list");
   }
   Identifiers out;
   Json subproblems = Json::array();
@@ -47,7 +47,7 @@ OrProblem<Identifiers> identifiers_in(const Json& payload) {
     const Json plain = {{"type", type}, {"value", value}};
     if (std::find(out.as_sent.begin(), out.as_sent.end(), plain) != out.as_sent.end()) continue;
     if (out.as_sent.size() == x509::names_limit) {
-      return rejected_identifier("an order has at most 100 identifiers");
+      return rejected_identifier("an order may have at most 100 identifiers");
     }
     out.as_sent.push_back(plain);
     if (Result<x509::Name> name = acme::name_of_identifier(type, value)) {
@@ -75,7 +75,7 @@ OrProblem<std::uint64_t> valid_before_for(const Json& payload, const Profile& pr
       not_before.empty() ? now_s : text::from_rfc3339(not_before).value_or(0);
   if (start + clock_slack_s < now_s || start > now_s + clock_slack_s) {
     return malformed(
-        "`notBefore` must be within 5 minutes of now: a certificate begins with its order");
+        "`notBefore` must be within 5 minutes of now: validity starts when the order is created");
   }
   const std::uint64_t latest = now_s + profile.validity_s;
   QUORATE_TRY(const std::string text, text_member(payload, "notAfter"));
@@ -84,10 +84,10 @@ OrProblem<std::uint64_t> valid_before_for(const Json& payload, const Profile& pr
   if (!not_after) return malformed("`notAfter` must be a time as in RFC 3339");
   if (*not_after > latest + clock_slack_s) {
     return malformed("`notAfter` is too late: a certificate of the profile " + profile.name +
-                     " ends by " + text::rfc3339(latest - 1));
+                     " must expire by " + text::rfc3339(latest - 1));
   }
   if (*not_after + 1 < now_s + acme::shortest_validity_s) {
-    return malformed("`notAfter` is too soon: a certificate lasts at least 10 minutes");
+    return malformed("`notAfter` is too soon: a certificate must last at least 10 minutes");
   }
   return std::min(latest, *not_after + 1);
 }
@@ -180,7 +180,8 @@ void Engine::try_next_root(std::uint64_t number) {
     const auto known = roots_.find(source.root);
     if (settings == nullptr || settings->leave_by_s) continue;
     if (known == roots_.end() || known->second.chain.empty()) {
-      opening.earlier_failures.push_back({"the root " + source.root, 0, "it can't be asked now"});
+      opening.earlier_failures.push_back(
+          {"the root " + source.root, 0, "it is currently unavailable"});
       continue;
     }
     const Root& root = known->second;
@@ -212,7 +213,7 @@ void Engine::try_next_root(std::uint64_t number) {
   }
   ++order_counts_[{opening.profile->name, "", "unavailable"}];
   if (opening.earlier_failures.empty()) {
-    return end_opening(number, unavailable("no root of this profile takes orders any more"));
+    return end_opening(number, unavailable("no root of this profile accepts orders any more"));
   }
   end_opening(number, Refusal(problem_of(opening.earlier_failures, Phase::before_finalize)));
 }
@@ -225,7 +226,7 @@ void Engine::on_stamp(const CallOrigin& asker, const Stamped& stamped) {
   ed25519::Signature signature{};
   if (!node || stamped.stamp.size() != signature.size() ||
       !acme::is_stamp(*node, opening.terms, stamped.stamp)) {
-    return on_no(asker, {"", 0, "its stamp is wrong"});
+    return on_no(asker, {"", 0, "its signed acceptance of the order is invalid"});
   }
   std::copy(stamped.stamp.begin(), stamped.stamp.end(), signature.begin());
   for (Stamper& stamper : opening.stampers) {
@@ -293,13 +294,13 @@ OrProblem<http::Answer> Engine::open_order(Opening& opening) {
   const std::optional<Account> account = store_.account(opening.row.account);
   if (!account || account->is_deactivated ||
       jose::thumbprint_of(account->jwk) != acme::thumb(opening.terms.account)) {
-    return unauthorized("the account was deactivated or got another key meanwhile");
+    return unauthorized("the account was deactivated or changed its key in the meantime");
   }
   const std::size_t enough = enough_of(views_of_stamps(opening), opening.threshold).value_or(1);
   if (opening.terms.names.size() * enough > acme::results_limit) {
-    return rejected_identifier("an order has at most " +
+    return rejected_identifier("an order may have at most " +
                                std::to_string(acme::results_limit / enough) + " names, since " +
-                               std::to_string(enough) + " nodes must see each");
+                               std::to_string(enough) + " nodes must validate each");
   }
   OrderRow& row = opening.row;
   QUORATE_TRY(row.methods, methods_to_offer(opening, config_.identity));

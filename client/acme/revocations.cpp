@@ -69,7 +69,7 @@ Reply Engine::revoke(const Post& post) {
     return checked || checked.error().code != Code::unknown_root;
   });
   if (signer == roots_.end()) {
-    if (roots_.size() < config_.roots.size()) return unavailable("a root can't be asked now");
+    if (roots_.size() < config_.roots.size()) return unavailable("a root is currently unavailable");
     return unauthorized("no root of this server signed the certificate");
   }
   const Root& root = signer->second;
@@ -104,7 +104,7 @@ Reply Engine::revoke(const Post& post) {
   handed_out_.erase(root.id);
   log(Log::Level::info, "certificate " + to_hex(certificate.serial) + " of " + root.name +
                             " is to be revoked, for reason " + std::to_string(revocation->reason) +
-                            "; asked from " + post.subscriber);
+                            "; requested from " + post.subscriber);
   return http::Answer{200, ""};
 }
 
@@ -122,11 +122,12 @@ Reply Engine::waiting_revocations(std::string_view root, const std::string& subs
   http::Answer answer = json_answer(200, Json::array());
   if (config_.root(root) == nullptr) return answer;
   const auto known = roots_.find(root);
-  if (known == roots_.end()) return unavailable("the root can't be asked now");
+  if (known == roots_.end()) return unavailable("the root is currently unavailable");
   const std::string& body = requests_to_hand_out(known->second.id);
   if (body.size() > large_answer_bytes) {
     const std::uint64_t wait_s = large_answers_.take(subscriber, now_.steady_ms);
-    if (wait_s != 0) return rate_limited(subscriber + " asks for these too often", wait_s);
+    if (wait_s != 0)
+      return rate_limited(subscriber + " fetches the pending revocations too often", wait_s);
   }
   answer.body = body;
   return answer;

@@ -34,7 +34,7 @@ bool is_signed_path(const PathParts& path) {
 }
 
 Refusal wrong_method(const char* allowed) {
-  Refusal refusal = refuse("malformed", 405, std::string("this path takes only ") + allowed);
+  Refusal refusal = refuse("malformed", 405, std::string("this path accepts only ") + allowed);
   refusal.value().headers = {{"Allow", allowed}};
   return refusal;
 }
@@ -186,7 +186,7 @@ OrProblem<Account> Engine::account_of_url(std::string_view url) {
   const std::optional<Id> id =
       at != url.npos ? acme::account_of_thumb(url.substr(at + folder.size())) : std::nullopt;
   std::optional<Account> account = id ? store_.account(*id) : std::nullopt;
-  if (!account) return refuse("accountDoesNotExist", 400, "`kid` names no account of this server");
+  if (!account) return refuse("accountDoesNotExist", 400, "`kid` is not an account on this server");
   return *std::move(account);
 }
 

@@ -95,9 +95,9 @@ void show_unrenewed(const std::vector<Unrenewed>& profiles, Extras& extras) {
   for (const Unrenewed& entry : profiles) {
     unrenewed.push_back({{{"profile", entry.profile}}, entry.count});
     if (entry.count == 0) continue;
-    extras.problems.push_back(
-        {Weight::worn, "certificates of the profile " + entry.profile +
-                           " that end soon and were not renewed: " + std::to_string(entry.count)});
+    extras.problems.push_back({Weight::worn, "certificates of the profile " + entry.profile +
+                                                 " that expire soon and were not renewed: " +
+                                                 std::to_string(entry.count)});
   }
 }
 
@@ -110,13 +110,13 @@ void show_own(const ShownCertificate& own, std::uint64_t now_s, Extras& extras) 
   begin_figure(extras, "own_expiry_timestamp_seconds", "When the front end's own certificate ends")
       .push_back({{}, end_s});
   if (!is_valid) {
-    extras.problems.push_back({Weight::broken, "the front end's own certificate has ended"});
+    extras.problems.push_back({Weight::broken, "the front end's own certificate has expired"});
     return;
   }
   const std::string left = status::format_span(end_s - now_s);
   extras.facts.emplace_back("own certificate", "good for " + left);
   if (end_s - now_s < (end_s - own.validity->valid_after) / 6)
-    extras.problems.push_back({Weight::worn, "the front end's own certificate ends in " + left});
+    extras.problems.push_back({Weight::worn, "the front end's own certificate expires in " + left});
 }
 
 }  // namespace

@@ -147,7 +147,7 @@ Actions Agent::sign(ConnectionId id, const Sign& sign_message, Time now) {
   // front of this one has seen to that already.
   if (!connection.is_key_tool() && connection.program != "quorate" &&
       is_evidence(sign_message.data)) {
-    return refuse(id, "a forwarded agent signs no requests or approvals for a quorum");
+    return refuse(id, "a forwarded agent does not sign requests or approvals for a quorum");
   }
   const bool is_ours =
       !sign_message.key.empty() && !is_locked_ &&
@@ -172,7 +172,7 @@ Actions Agent::sign_by_root(ConnectionId id, const Root& root, ByteView data, Ti
   const auto busy =
       std::ranges::count_if(connections_, [](const auto& entry) { return entry.second.has_job(); });
   if (static_cast<std::size_t>(busy) >= signatures_limit) {
-    return refuse(id, "too many signatures are asked for at once");
+    return refuse(id, "too many signatures were requested at once");
   }
   Result<Params> params = read_params(data, root.key);
   if (!params) return refuse(id, params.error().message);
@@ -291,7 +291,7 @@ void Login::need(Destination destination, Time now, Actions& out) {
   stage_ = Stage::making;
   since_ms_ = now.monotonic_ms;
   is_silent_ = false;  // old news by now
-  problem_ = "the request for a certificate waits for your key";
+  problem_ = "the certificate request is waiting for your key to sign it";
   out.emplace_back(Start{login_job, MakeRequest{root_, LoginParams{}}});
 }
 
@@ -326,7 +326,7 @@ void Login::take(const JobEnd& end, Time now, Actions& out) {
   is_silent_ = false;
   refusals_ = 0;
   if (!parsed || parsed->fields.valid_before <= now.wall_s) {
-    return complain("the certificate from " + root_ + " came after its end", out);
+    return complain("the certificate from " + root_ + " had already expired when it arrived", out);
   }
   const std::uint64_t end_s = parsed->fields.valid_before;
   const std::uint64_t left_s = end_s - now.wall_s;

@@ -51,7 +51,8 @@ Result<Message> read_extension(ssh::Reader& in) {
 Result<std::string> namespace_of(ByteView data) {
   constexpr std::string_view magic = "SSHSIG";
   constexpr std::size_t longest = 255;
-  if (!text_of(data).starts_with(magic)) return fail(Code::malformed, "this is no SSHSIG");
+  if (!text_of(data).starts_with(magic))
+    return fail(Code::malformed, "this is not an SSHSIG message");
   return ssh::Reader(data.subspan(magic.size())).text(longest, "the namespace");
 }
 
@@ -61,7 +62,7 @@ Result<Params> read_file_params(ByteView data, std::string name_space) {
     std::ranges::copy(data.last(file.sha512.size()), file.sha512.begin());
     if (std::ranges::equal(ssh::signed_data(file.name_space, file.sha512), data)) return file;
   }
-  return fail(Code::malformed, "a root signs a file by its SHA-512: leave -O hashalg out");
+  return fail(Code::malformed, "a root signs files only with SHA-512: leave -O hashalg out");
 }
 
 Result<ByteView> key_of_login(ByteView data) {
@@ -73,7 +74,7 @@ Result<ByteView> key_of_login(ByteView data) {
   QUORATE_CHECK(in.string(ssh::no_limit, "the service"));
   QUORATE_TRY(const ByteView method, in.string(ssh::no_limit, "the method"));
   if (request != userauth_request || !text_of(method).starts_with("publickey")) {
-    return fail(Code::malformed, "this is no login");
+    return fail(Code::malformed, "this is not a public key login");
   }
   QUORATE_CHECK(in.u8("whether it is signed"));
   QUORATE_CHECK(in.string(ssh::no_limit, "the algorithm"));
@@ -105,7 +106,7 @@ Result<Message> decode(ByteView message) {
 Result<std::vector<Identity>> decode_identities(ByteView answer) {
   ssh::Reader in(answer);
   QUORATE_TRY(const std::uint8_t first, in.u8("the answer's type"));
-  if (first != type::identities_answer) return fail(Code::malformed, "this is no list of keys");
+  if (first != type::identities_answer) return fail(Code::malformed, "this is not a list of keys");
   QUORATE_TRY(const std::uint32_t count, in.u32("the number of keys"));
   std::vector<Identity> identities;
   for (std::uint32_t i = 0; i < count; ++i) {
@@ -147,7 +148,7 @@ Result<Params> read_params(ByteView data, const ssh::PublicKey& root) {
   }
   const auto again = ssh::to_be_signed(parsed->fields, root, parsed->nonce, parsed->serial);
   if (!again || !std::ranges::equal(*again, data)) {
-    return fail(Code::malformed, "this is no certificate by the root that is to sign it");
+    return fail(Code::malformed, "this is not a certificate whose CA is the requested root");
   }
   return CertificateParams{std::move(parsed->fields), parsed->nonce, parsed->serial};
 }

@@ -269,7 +269,7 @@ class CrossCheck {
         {a.node.name, b.node.name},
         "the clock of " + ahead + " is at least " + std::to_string(min_distance_ms / 1000) +
             " s ahead of that of " + behind + ", by the last " + std::to_string(common.size()) +
-            " things that both wrote down",
+            " events that both recorded",
         {},
         {},
         std::to_string(common.front().earlier_ms) + " " + std::to_string(common.front().later_ms)});

@@ -214,8 +214,9 @@ Result<CosignOutcome> Cosigning::judge(const wire::Cosigned& answer) {
                 ledger::open_note(answer.contradicted, of_.origin, of_.identity));
     const bool is_shown_to_fit = ledger::extends(checkpoint.tree, earlier.tree, call_.consistency);
     if (is_shown_to_fit || earlier == checkpoint) {
-      return fail(Code::message_differs,
-                  by_.name + " calls two checkpoints a contradiction that fit together");
+      return fail(
+          Code::message_differs,
+          by_.name + " reports a contradiction between two checkpoints that are consistent");
     }
     if (earlier.tree.size != checkpoint.tree.size && !has_failed_to_prove(earlier.tree.size)) {
       earlier_ = Earlier{earlier.tree.size, answer.contradicted};

@@ -25,7 +25,7 @@ class Carrier {
       if (is_done) return Done{};
     }
     return Unexpected(first_problem_.value_or(
-        Error{Code::note_invalid, "no member of that reshare has given a note"}));
+        Error{Code::note_invalid, "no member of that reshare has sent a hand-over note"}));
   }
 
  private:
@@ -83,11 +83,11 @@ class Carrier {
       // One that does not decode may be too large to pass on, which would look like the member's
       // fault.
       if (part && part_hash(*part) == hash && decode_part(*part)) return *std::move(part);
-      failed.emplace_back(i,
-                          part ? Error{Code::note_invalid, "it gave another part"} : part.error());
+      failed.emplace_back(
+          i, part ? Error{Code::note_invalid, "it sent the wrong part"} : part.error());
     }
     if (failed.empty()) {
-      first_problem_ = Error{Code::malformed, "it asks for a part that no note names"};
+      first_problem_ = Error{Code::malformed, "it asks for a part that no hand-over note lists"};
       offers_.clear();
     }
     for (auto it = failed.rbegin(); it != failed.rend(); ++it) {

@@ -22,7 +22,7 @@ Result<Leader> Leader::make(Plan plan) {
   for (const Party& party : parties(proposal)) {
     if (!plan.names.contains(party.number)) {
       return fail(Code::not_a_member,
-                  "nobody is called participant " + std::to_string(party.number.number()));
+                  "no name is known for participant " + std::to_string(party.number.number()));
     }
   }
   return Leader(std::move(plan), std::move(proposal));
@@ -168,7 +168,7 @@ void Leader::conclude_step() {
   } else if (step_ == Step::deal) {
     choose_deals();
   } else if (!record_) {
-    spoil_with({Code::identity_reached, "the sums of the deals can't be a root"});
+    spoil_with({Code::identity_reached, "the members' deals do not add up to a valid root"});
   } else if (step_ == Step::check) {
     enter(Step::confirm);
   } else if (const auto confirms = check_confirms(*record_, all(Step::confirm))) {
@@ -238,7 +238,7 @@ void Leader::choose_deals() {
   } else if (record_) {
     enter(Step::confirm);
   } else {
-    spoil_with({Code::identity_reached, "the sums of the deals can't be a root"});
+    spoil_with({Code::identity_reached, "the members' deals do not add up to a valid root"});
   }
 }
 

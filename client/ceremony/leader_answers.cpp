@@ -22,9 +22,9 @@ constexpr std::uint64_t operator_poll_ms = 1000;
 std::string_view words(AbortReason reason) {
   switch (reason) {
     case AbortReason::by_operator: return "its operator or an administrator ended it";
-    case AbortReason::guilty_message: return "it found a member guilty";
+    case AbortReason::guilty_message: return "it found that a member sent an invalid message";
     case AbortReason::complaint: return "after a complaint";
-    case AbortReason::expired: return "the proposal's time is over";
+    case AbortReason::expired: return "the proposal has expired";
     case AbortReason::custody_failed: return "its custody failed";
     case AbortReason::state_lost: return "it lost its state";
     case AbortReason::superseded: return "another ceremony took its place";
@@ -84,7 +84,7 @@ void Leader::on(const MessageArrived& event) {
     return;
   }
   fail_in(*member, step, ParticipantStatus::malformed,
-          {Code::malformed, "sent something else than it was asked for, or did not sign it"});
+          {Code::malformed, "sent an unexpected or unsigned message"});
 }
 
 // A message whose signature holds. Whether its content does is judged when all are there, by the
@@ -120,7 +120,7 @@ bool Leader::take_abort(Member& member, const Signed& message) {
   fail_in(member, Step::hello, ParticipantStatus::aborted,
           refuses_deal
               ? Error{Code::deal_invalid,
-                      "a member says that its share does not fit, or that the key is not new"}
+                      "a member says that its share is invalid, or that the key is not new"}
               : Error{Code::ceremony_ended, std::string(words(abort->reason))});
   return true;
 }
@@ -180,7 +180,7 @@ void Leader::on(const StateArrived& event) {
     member->lacks_operator.clear();
   } else if (step != Step::evidence && step != Step::fetch) {
     fail_in(*member, step, ParticipantStatus::malformed,
-            {Code::malformed, "sent a state where a message was asked for"});
+            {Code::malformed, "sent its state instead of the requested message"});
   }
 }
 

@@ -23,8 +23,9 @@ frost::Identifier free_index(const MemberSet& member_set, std::uint16_t after) {
 Result<Proposal> draft(const NewRoot& root, const MemberSet& base, std::uint64_t now_s,
                        Entropy& entropy) {
   if (!encoding::is_name(root.name) || !encoding::is_name(root.purpose)) {
-    return fail(Code::usage,
-                "a root's name and purpose have 1 to 63 of a-z, 0-9 and -, and begin with no -");
+    return fail(
+        Code::usage,
+        "a root's name and purpose must have 1 to 63 of a-z, 0-9 and -, and not begin with -");
   }
   if (const Status sizes = frost::check_sizes(root.threshold, root.members.size()); !sizes) {
     return fail(Code::limits, sizes.error().message);

@@ -53,7 +53,7 @@ std::string format_person(const Entry& entry, const Head& head, std::set<std::st
   if (card) {
     text += "  check code " + wire::check_code(*card);
     advice.insert(
-        "Anybody can write a card. Go on only if its bearer has read you its check code.");
+        "Anybody can write a card. Continue only if its owner has read you its check code.");
   }
   text += "\n";
   for (const Attribute& attribute : without(head.agreed, entry.attributes))

@@ -28,7 +28,8 @@ Status check_roles(const Grants& grants) {
   for (const std::string& role : grants.roles) {
     if (role != "auditor" && role != "operator" && role != "acme")
       return fail(Code::usage, "--role takes auditor, acme or operator, and not `" +
-                                   printable(role) + "`; who runs a node gets --group operators");
+                                   printable(role) +
+                                   "`; for somebody who runs a node, use --group operators");
   }
   return Done{};
 }
@@ -42,7 +43,7 @@ Status take_second_card(const wire::PersonCard& card, Admission::SecondCard mode
                         Attributes& person) {
   if (!person.contains({Field::kind, std::string(name(card.kind))}))
     return fail(Code::usage,
-                card.name + " is admitted already, and is no " + std::string(name(card.kind)));
+                card.name + " is admitted already, and is not a " + std::string(name(card.kind)));
   Attributes card_attributes = entry_of(card, {}).attributes;
   std::erase_if(card_attributes, std::not_fn(is_of_a_card));
   if (mode == Admission::SecondCard::refuse && !std::ranges::includes(person, card_attributes))

@@ -71,9 +71,10 @@ Result<Host> parse_host(const std::string& typed) {
       encoding::is_name(name) && !whole_number(name) &&
       encoding::is_name(Host{name, {}}.timer_name()))
     return Host{name, *std::move(address)};
-  return fail(Code::usage,
-              "`" + printable(typed) +
-                  "` is no host; write alpha.example, or with a name and port alpha=10.0.0.1:7201");
+  return fail(
+      Code::usage,
+      "`" + printable(typed) +
+          "` is not a host; write alpha.example, or with a name and port alpha=10.0.0.1:7201");
 }
 
 std::string QuorumSettings::text() const {
@@ -101,7 +102,7 @@ Result<ReadOffer> parse_offer(const std::string& text, const QuorumSettings& set
   Result<ReadOffer> offer = decode_offer(text, settings, host);
   if (!offer)
     return fail(Code::usage,
-                "the set-up at " + host.name + " does not fit: " + offer.error().message);
+                "the set-up at " + host.name + " does not match yours: " + offer.error().message);
   return offer;
 }
 

@@ -50,13 +50,13 @@ void add_access(CLI::App& program, Chosen& chosen) {
                   "  quorate access https://git.example.com\n"
                   "  quorate access https://git.example.com --install\n"
                   "  quorate access ssh://ann@bastion.example.com --install",
-                  "Asks each of your quorums that knows the site. For https it prints a bearer "
-                  "token, which counts only there, for up to an hour.");
+                  "Contacts each of your quorums that knows the site. For https it prints a bearer "
+                  "token, valid only for that site, for up to an hour.");
   auto& arguments = bind_command(command, chosen, run_access, Nodes::of_quorums);
   add_text(command, {"URL", "https://HOST, or ssh://ACCOUNT@HOST"}, Need::required, arguments.url);
-  add_flag(command, {"--install", "have git or ssh run this by themselves from now on"},
+  add_flag(command, {"--install", "configure git or ssh to run this automatically"},
            arguments.installs);
-  add_text(command, {"--git", "answer as git's credential helper", "ACTION"}, Need::optional,
+  add_text(command, {"--git", "act as git's credential helper", "ACTION"}, Need::optional,
            arguments.git_action);
 }
 

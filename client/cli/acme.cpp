@@ -39,7 +39,7 @@ CommandResult<std::string> issue_value(const AccountArguments& arguments,
   const Result<x509::Name> identity = acme::name_of_identifier("dns", arguments.identity);
   if (!identity || acme::is_wildcard(*identity)) {
     return usage("--identity is " + printable(arguments.identity) +
-                 ", but it takes the domain that the nodes' profile has as `identity`");
+                 ", but must be the domain set as `identity` in the nodes' profile");
   }
   return x509::text(*identity) + "; accounturi=" + origin->url + "/acct/" + thumb;
 }

@@ -160,7 +160,7 @@ CommandResult<ServerOptions> sockets_of(const AgentArguments& arguments, const C
   if (!out.upstream.empty() && resolved(out.upstream) == resolved(out.socket)) {
     client.observer().note(
         "quorate agent: " + display(out.upstream) +
-        " is this agent, so none stands behind it: name your usual agent with --upstream");
+        " is this agent, so there is no upstream agent: name your usual agent with --upstream");
     out.upstream.clear();
   }
   // ssh-keygen, which signs our requests, must not come back to us. Empty is none.
@@ -180,8 +180,9 @@ CommandResult<std::optional<ssh::PublicKey>> key_in_agent(const Credentials& cre
   Result<ssh::PublicKey> key = ssh::read_signing_key(text);
   if (!key) return usage(display(file) + " holds no OpenSSH public key: " + key.error().message);
   if (!upstream.empty()) return *std::move(key);
-  return usage(display(file) + " is a public key, and no agent is named that holds its private key",
-               "name that agent's socket with --upstream, or the private key's file with --key");
+  return usage(
+      display(file) + " is a public key, and no agent that holds its private key was given",
+      "name that agent's socket with --upstream, or the private key's file with --key");
 }
 
 // The agent starts even if the quorum is unreachable, because other logins go through it too.
@@ -215,7 +216,7 @@ CommandResult<Done> set_up_logins(const AgentArguments& arguments, Client& clien
   const Result<std::uint64_t> lasts_s =
       parse_period(arguments.validity.substr(arguments.validity.starts_with('+') ? 1 : 0));
   if (!arguments.validity.starts_with('+') || !lasts_s || *lasts_s == 0) {
-    return usage("-V says how long each certificate lasts: +1h, +30m");
+    return usage("-V must say how long each certificate lasts, such as +1h or +30m");
   }
   QUORATE_TRY(CertificateOptions options, parse_options(arguments.options));
   jobs.login.type = ssh::CertificateType::user;
@@ -226,7 +227,7 @@ CommandResult<Done> set_up_logins(const AgentArguments& arguments, Client& clien
   jobs.login.extensions = std::move(options.extensions);
   jobs.login_lasts_s = *lasts_s;
   jobs.login_profile = arguments.profile;
-  QUORATE_TRY(const auto record, root_if_known(client, arguments.root, "a login asks again"));
+  QUORATE_TRY(const auto record, root_if_known(client, arguments.root, "the next login retries"));
   if (!record) return Done{};
   // A certificate that no node would sign is reported at the start, not at the first login.
   QUORATE_TRY(const statement::Statement trial, new_statement(*record, login_params(jobs)));

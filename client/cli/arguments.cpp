@@ -161,7 +161,7 @@ void add_foreign_flags(CLI::App& command, const std::vector<ForeignFlag>& flags)
         .add_flag_callback(elsewhere.flag,
                            [elsewhere] {
                              throw CLI::ParseError(
-                                 elsewhere.flag + " is not taken here: " + elsewhere.instead,
+                                 elsewhere.flag + " is not supported here: " + elsewhere.instead,
                                  CLI::ExitCodes::InvalidError);
                            })
         ->group("");

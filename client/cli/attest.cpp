@@ -309,12 +309,11 @@ void add_verification(CLI::App& program, Chosen& chosen) {
   add_policy(command, Need::optional,
              arguments.policy);  // verify_files() says more than the parser
   add_text(command, {"--aud", "the gateway's name", "G"}, Need::optional, arguments.audience);
-  add_text(command, {"--res", "the resource that is asked for", "R"}, Need::optional,
-           arguments.resource);
+  add_text(command, {"--res", "the requested resource", "R"}, Need::optional, arguments.resource);
   add_text(command, {"--act", "the action on that resource", "A"}, Need::optional,
            arguments.action);
   add_text(command,
-           {"--cnf", "the key that the caller showed, written as for `quorate attest`", "KEY"},
+           {"--cnf", "the key that the caller presented, written as for `quorate attest`", "KEY"},
            Need::optional, arguments.key);
   add_text(command, {"--nonce", "the challenge that the gateway gave", "N"}, Need::optional,
            arguments.nonce);

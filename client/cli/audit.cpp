@@ -58,10 +58,11 @@ CommandResult<Exit> run_verify(const Common& common, const Console& console) {
   QUORATE_CHECK(write_verification(verification, console));
   if (!verification.findings.empty()) return Exit::refused;
   if (verification.missing.empty()) return Exit::done;
-  console.explain(command_error({Code::too_few_nodes, "not every node's ledger was verified"},
-                                "`quorate audit pull` fetches the others; --nodes names those "
-                                "that are meant")
-                      .value());
+  console.explain(
+      command_error(
+          {Code::too_few_nodes, "not every node's ledger was verified"},
+          "`quorate audit pull` fetches the others; --nodes limits the check to some nodes")
+          .value());
   return Exit::too_few;
 }
 
@@ -94,7 +95,7 @@ CommandResult<Exit> run_settle(const SettleArguments& arguments, const Common& c
                   {"undecided", done.undecided},
                   {"unread", done.unread}});
   if (done.undecided > 0) {
-    console.warn("requests that can't be judged before the next `quorate audit pull`: " +
+    console.warn("requests that can't be checked before the next `quorate audit pull`: " +
                  std::to_string(done.undecided));
   }
   for (const std::string& node : done.unread) {
@@ -254,7 +255,7 @@ void add_explain(CLI::App& audit, Chosen& chosen) {
             arguments.params.ids);
   add_text(command, {"--reason", "why it is harmless, in one line", "TEXT"}, Need::optional,
            arguments.params.reason);
-  add_text(command, {"--by", "who says so; by default the home's name, or your login", "NAME"},
+  add_text(command, {"--by", "the author; by default the home's name, or your login", "NAME"},
            Need::optional, arguments.params.who);
   add_flag(command, {"--undo", "remove the explanation"}, arguments.is_undo);
 }

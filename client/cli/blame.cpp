@@ -41,7 +41,7 @@ Known known_here(const ceremony::WrongPartial& evidence, const ceremony::Convict
   }
   const auto pinned = home::KnownRoots(*home).find(evidence.record.root);
   if (pinned && !is_same_root(*pinned, evidence.record)) {
-    known.root_problem = "the root of this name that is pinned here is another one";
+    known.root_problem = "a different root is pinned here under this name";
   }
   return known;
 }
@@ -110,7 +110,7 @@ CommandResult<Exit> clear(const std::string& name, const Common& common, const C
   const std::string node = node_name(client.roster(), liar);
   QUORATE_TRY(const bool had_contradiction, home::SeenLedgers(client.home()).clear(node, liar));
   std::string text;
-  if (had_contradiction) text = "the ledger of " + node + " is taken as it is from now on\n";
+  if (had_contradiction) text = "the ledger of " + node + " is accepted in its current state\n";
   if (cleared > 0) {
     text += node + " was blamed " + times(cleared) +
             ", and is asked like the others again; the proofs are in " +
@@ -146,9 +146,9 @@ void add_blame(CLI::App& program, Chosen& chosen) {
   CLI::App& listing =
       add_command(blame, "list", "List the proofs in this home", "  quorate blame list");
   choose(listing, chosen, add_common(listing, Nodes::home), list_blames);
-  CLI::App& clearing =
-      add_command(blame, "clear", "Trust a node again, once you know why it lied or lost records",
-                  "  quorate blame clear bravo");
+  CLI::App& clearing = add_command(
+      blame, "clear", "Trust a node again, once you know why it signed wrongly or lost records",
+      "  quorate blame clear bravo");
   add_text(clearing, {"NODE", "its name in the roster, or its identity key"}, Need::required,
            bind_command(clearing, chosen, clear, Nodes::home));
 }

@@ -31,7 +31,7 @@ std::string summary_of(std::uint64_t count, const revocation::CertificateFilter&
     return count == 0 ? "nothing must be renewed in that time\n"
                       : std::to_string(count) + " must be renewed in that time\n";
   }
-  if (count == 0 && !filter.takes_all) return "no such certificate; --all adds those that ended\n";
+  if (count == 0 && !filter.takes_all) return "no such certificate; --all includes expired ones\n";
   return std::to_string(count) + (count == 1 ? " certificate\n" : " certificates\n");
 }
 
@@ -42,12 +42,12 @@ std::string remarks_on(const revocation::Selected& selected,
   const std::size_t lapsed = filter.takes_all ? 0 : selected.lapsed;
   if (unconfirmed > 0) {
     out += "? marks " + std::to_string(unconfirmed) +
-           " that fewer ledgers have than it takes to sign: never signed, or a signer's record is "
-           "missing. `quorate audit verify` says more\n";
+           " found in fewer ledgers than the threshold: never signed, or a signer's record is "
+           "missing. `quorate audit verify` has details\n";
   }
   if (lapsed > 0) {
     out += std::to_string(lapsed) +
-           " servers' certificates have ended lately without a renewal: --all shows them\n";
+           " server certificates expired recently without a renewal: --all shows them\n";
   }
   return out;
 }
@@ -183,11 +183,11 @@ CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& com
 
 void add_certs(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
-      program, "certs", "List the SSH and X.509 certificates that were issued, and when they end",
+      program, "certs", "List issued SSH and X.509 certificates, and when they expire",
       "  quorate certs --ending 30d           what must be renewed within 30 days\n"
-      "  quorate certs --who bob --all        all that bob ever asked for\n"
-      "  reads the nodes' ledgers, which takes the role auditor; exits with 3 if it could not\n"
-      "  read enough of them to have found every certificate");
+      "  quorate certs --who bob --all        everything bob ever requested\n"
+      "  reads the nodes' ledgers, which needs the auditor role; exits with 3 if it could not\n"
+      "  read enough of them to be sure that the list is complete");
   auto& arguments = bind_command(command, chosen, run_certs, Nodes::asked);
   revocation::CertificateFilter& filter = arguments.filter;
   add_text(command, {"--who", "only those that this person or server asked for", "NAME"},
@@ -198,14 +198,15 @@ void add_certs(CLI::App& program, Chosen& chosen) {
   add_text(
       command,
       {"--ending",
-       "only those that end within this period and were not renewed; without people's logins", "P"},
+       "only those that expire within this period and were not renewed; excludes people's logins",
+       "P"},
       Need::optional, arguments.ending);
-  add_flag(command,
-           {"--all", "also those that have ended; with --ending also renewed ones and logins"},
+  add_flag(command, {"--all", "include expired ones; with --ending also renewed ones and logins"},
            filter.takes_all);
-  add_path(command,
-           {"--metrics", "also write for Prometheus when each server's certificate ends", "FILE"},
-           arguments.metrics);
+  add_path(
+      command,
+      {"--metrics", "also write the expiry times of server certificates for Prometheus", "FILE"},
+      arguments.metrics);
 }
 
 }  // namespace quorate::cli

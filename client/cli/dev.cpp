@@ -201,11 +201,12 @@ CommandResult<std::optional<dev::Rude>> rudeness(const UpArguments& arguments,
 
 std::string format_rude(const dev::Rude& rude) {
   return "It is RUDE, with seed " + std::to_string(rude.seed) +
-         ": nodes answer late and in another order, forget nonces, are busy;\nand at most " +
+         ": nodes answer late and out of order, forget nonces, or are busy;\n"
+         "and at most " +
          std::to_string(rude.unwell) +
-         " at a time stays away or is without its HSM for a second or two.\n"
-         "A client that asks again gets its signature. `quorate dev down`, then `dev up` makes it "
-         "polite again.\n";
+         " at a time goes offline or loses its HSM for a second or two.\n"
+         "A client that retries gets its signature. `quorate dev down`, then `dev up` restores "
+         "normal behaviour.\n";
 }
 
 CommandResult<Done> check_acme_options(const AcmeArguments& arguments) {
@@ -467,7 +468,7 @@ CommandResult<Exit> down(const Path& folder, const Common& /*common*/, const Con
 
 void add_acme_options(CLI::App& command, AcmeArguments& arguments) {
   const Range ports{1, 65535};
-  add_flag(command, {"--acme", "give a new quorum an ACME server, for certbot and its like"},
+  add_flag(command, {"--acme", "give a new quorum an ACME server, for clients like certbot"},
            arguments.is_wanted);
   add_number(command, {"--http-port", "where nodes fetch http-01 proofs (default: 5002)", "N"},
              arguments.http_port, ports);
@@ -503,7 +504,7 @@ void add_up(CLI::App& dev, Chosen& chosen) {
   add_number(command,
              {"--seed", "with --rude: chooses which node misbehaves when (default: 1)", "N"},
              arguments.seed, Range{0, 65535});
-  add_flag(command, {"--gateway", "also run a second quorum, and a gateway that demands both"},
+  add_flag(command, {"--gateway", "also run a second quorum, and a gateway that requires both"},
            arguments.wants_gateway);
   add_acme_options(command, arguments.acme);
 }

@@ -57,7 +57,7 @@ CommandResult<Exit> run_doctor(const Common& common, const Console& console) {
 
 void add_doctor(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
-      program, "doctor", "Check this home and its quorum, and say who should type what next",
+      program, "doctor", "Check this home and its quorum, and suggest how to fix problems",
       "  quorate doctor\n"
       "  checks the home, the nodes, clocks, your rights, policies, roots, timers and dates;\n"
       "  exits with 1 if anything is wrong");

@@ -84,7 +84,8 @@ struct RecordFormatter {
   }
   std::string operator()(const ledger::Stop& /*stop*/) const { return "stop"; }
   std::string operator()(const ledger::Refusals& refusals) const {
-    return std::to_string(refusals.count) + " refusals that were not written down, since " +
+    return std::to_string(refusals.count) +
+           " refusals that were not recorded individually, since " +
            statement::utc(refusals.since_ms / 1000);
   }
   std::string operator()(const ledger::People& /*people*/) const {
@@ -197,7 +198,7 @@ Status write_disputed(const containers::Sorted<audit::Disputed>& all, LongResult
   constexpr std::size_t max_shown = 10;
   if (all.empty()) return Done{};
   out.words(std::to_string(all.size()) + (all.size() == 1 ? " request was" : " requests were") +
-            " approved by some nodes and, by their own word, refused by others\n");
+            " approved by some nodes and reported as refused by others\n");
   std::size_t count = 0;
   QUORATE_CHECK(all.each([&](const audit::Disputed& disputed) {
     if (count++ >= max_shown) return;
@@ -222,7 +223,7 @@ std::string format_ledgers(const Verification& verification) {
            "; pulled " + statement::utc(ledger.pulled_at_s) + "\n";
   }
   for (const std::string& node : verification.missing) {
-    out += node + ": nothing was pulled, so nothing is known of it\n";
+    out += node + ": nothing was pulled, so its ledger was not checked\n";
   }
   return out;
 }
@@ -232,7 +233,7 @@ std::string format_conclusion(const Verification& verification, std::size_t unse
   std::string out;
   if (across.unknown_roots > 0) {
     out += std::to_string(across.unknown_roots) +
-           " requests are of roots that are not pinned here: `quorate root list` pins them\n";
+           " requests are for roots that are not pinned here: `quorate root list` pins them\n";
   }
   if (across.unknown_epochs > 0) {
     out += std::to_string(across.unknown_epochs) +
@@ -242,7 +243,7 @@ std::string format_conclusion(const Verification& verification, std::size_t unse
   const std::size_t found = verification.findings.size() - unsettled;
   if (unsettled > 0) {
     out += std::to_string(unsettled) + (unsettled == 1 ? " request is" : " requests are") +
-           " unsettled, which is no evidence against any node. Next: `quorate audit settle`\n";
+           " unsettled, which is not evidence against any node. Next: `quorate audit settle`\n";
     if (found == 0) return out;
   }
   if (found == 0) {

@@ -84,17 +84,16 @@ std::string format_nodes(const std::vector<NodeStatus>& nodes) {
 // Only where they differ.
 std::string format_policies(const StatusReport& report) {
   if (report.do_policies_agree()) return {};
-  std::string out = "policies differ: these nodes do not allow the same\n";
+  std::string out = "policies differ: these nodes do not allow the same requests\n";
   for (const status::Difference& difference : report.differences)
     out += "  " + formatted(difference) + "\n";
-  if (!report.has_unnamed_differences())
-    return out + "  `quorate doctor` says who should type what\n";
+  if (!report.has_unnamed_differences()) return out + "  `quorate doctor` shows how to fix this\n";
   for (const auto& [hash, nodes] : report.policies()) {
     out += "  " + hash.substr(0, 16) + " ";
     for (const std::string& node : nodes) out += " " + node;
     out += "\n";
   }
-  return out + "  `quorate-node policy diff A B`, with two of their policy.toml, says in what\n";
+  return out + "  `quorate-node policy diff A B` compares two of their policy.toml files\n";
 }
 
 std::string format_alarms(const StatusReport& report) {
@@ -138,7 +137,7 @@ std::string format_faults(const StatusReport& report) {
     if (!node.is_reachable) {
       out += "  " + node.name + " does not answer: " + node.problem + "\n";
     } else if (node.custody_state != "ready") {
-      out += "  " + node.name + " has no keys at hand: " + node.custody_state + "\n";
+      out += "  " + node.name + " has no keys available: " + node.custody_state + "\n";
     }
   }
   for (const status::Problem& problem : status::faults_of_nodes(report))

@@ -83,7 +83,7 @@ cli::CommandResult<bool> sign_if_for_root(const std::string& name,
   if (!client) {
     const auto home = home::Home::locate({}, home::Environment::of_process());
     if (home && home::is_there(home->roster()))
-      console.warn("no root is asked: " + client.error().what);
+      console.warn("not signing with a root: " + client.error().what);
     return false;
   }
   const cli::RequestParams request = request_from_environment();
@@ -99,9 +99,9 @@ cli::CommandResult<Done> check_call(const GpgCall& call, statement::Kind kind) {
                       "`quorate sign --beside KEY` adds another key");
   if (call.files.size() > 1) return cli::usage("a root signs only one file in each call");
   if (call.form == GpgCall::Form::message)
-    return cli::usage("a root makes detached signatures", "--detach-sign");
+    return cli::usage("a root makes only detached signatures", "--detach-sign");
   if (call.form == GpgCall::Form::clear && kind != statement::Kind::apt)
-    return cli::usage("--clearsign is for apt's InRelease alone", "--detach-sign");
+    return cli::usage("--clearsign is only for apt's InRelease", "--detach-sign");
   if (!call.status_fd.empty() && release::decimal(call.status_fd).value_or(UINT64_MAX) > INT_MAX)
     return cli::usage("--status-fd takes a number");
   return Done{};
@@ -302,8 +302,8 @@ int run_wrapper(int argc, char** argv) {
   arguments[0] = name.data();
   ::execvp(arguments[0], arguments.data());
   console.failed(
-      cli::usage("this call asks for no signature by a pinned root, and there is no other " + name +
-                     " in PATH",
+      cli::usage("this call does not request a signature by a pinned root, and there is no other " +
+                     name + " in PATH",
                  "`quorate root list` pins the roots")
           .value());
   return static_cast<int>(cli::Exit::usage);
@@ -331,9 +331,10 @@ cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std:
       return true;
     }
     if (call.keys.front().size() >= 8 && fingerprint.ends_with(call.keys.front()))
-      doubts.push_back("a root is named by its whole fingerprint, " + fingerprint);
+      doubts.push_back("specify the root by its whole fingerprint, " + fingerprint);
   }
-  for (const std::string& doubt : doubts) client.observer().warn("no root is asked: " + doubt);
+  for (const std::string& doubt : doubts)
+    client.observer().warn("not signing with a root: " + doubt);
   return false;
 }
 

@@ -34,7 +34,7 @@ CommandResult<Done> check_card_output(const Path& file) {
   if (!home::is_there(file)) return Done{};
   const Result<std::string> text = home::read_file(file, wire::card_file_limit);
   if (text && (text->empty() || wire::parse_person_card(*text))) return Done{};
-  return usage(display(file) + " exists, and is no card", "name another file with -o");
+  return usage(display(file) + " exists, and is not a card", "name another file with -o");
 }
 
 std::string usual_grants(const wire::PersonCard& person_card) {
@@ -68,7 +68,9 @@ std::string what_follows_joining(const Joined& done, const std::string& file) {
   }
   if (!done.home.has_roster)
     out +=
-        "\nThis home has no roster yet: `quorate roster add FILE` takes one, or the nodes' cards.";
+        "\n"
+        "This home has no roster yet: run `quorate roster add FILE` with a roster or the nodes' "
+        "cards.";
   return out;
 }
 
@@ -80,12 +82,12 @@ CommandResult<Done> aim_at_further_home(JoinParams& params) {
   if (defaults.name.empty() || params.home.roster.empty() || params.key ||
       (!params.name.empty() && params.name != defaults.name))
     return usage(
-        "--also needs --to or --roster, and takes the name and key with which you have joined your "
+        "--also needs --to or --roster, and reuses the name and key with which you joined your "
         "first quorum");
   QUORATE_TRY(const home::Roster first, home::load_roster(own.roster()));
   QUORATE_TRY(const NodeEntries other, read_node_entries(params.home.roster.front()));
   if (other.quorum.empty() || other.quorum == first.quorum)
-    return usage("--also takes a quorum with another name than " + first.quorum);
+    return usage("--also needs a quorum with a name other than " + first.quorum);
   params.home.home = other_homes(own) / other.quorum;
   params.name = defaults.name;
   QUORATE_TRY(params.key, own.requester_key({}));
@@ -217,7 +219,7 @@ void add_join(CLI::App& program, Chosen& chosen) {
 
 void add_defaults(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
-      program, "defaults", "Show or change what commands take where no option says it",
+      program, "defaults", "Show or change the default values of command options",
       "  quorate defaults\n"
       "  quorate defaults ssh_user_root=ssh-users principals=bob,deploy ssh_user_validity=+8h\n"
       "  quorate defaults principals=            unsets it");

@@ -19,7 +19,7 @@ CommandResult<Exit> make(const KrlParams& params, const Common& common, const Co
   QUORATE_TRY(const MadeKrl result, make_krl(client, params));
   const std::string krl = "KRL " + std::to_string(result.number);
   if (!result.signature) {
-    console.result(krl + " is of the newest list: nothing to do yet\n",
+    console.result(krl + " matches the newest list: nothing to do yet\n",
                    {{"number", result.number}, {"renewed", false}});
     return Exit::done;
   }
@@ -50,7 +50,8 @@ CommandResult<Exit> install(const InstallKrlParams& params, const Common& common
   console.result(
       display(params.target) + ": " + format_krl_header(header) +
           (sshd_argument ? "\nsshd reads it with the line `RevokedKeys " + *sshd_argument + "`\n"
-                         : "\nno line of sshd_config can name this file\n"),
+                         : "\n"
+                           "this file's path can't be written in sshd_config\n"),
       json);
   return Exit::done;
 }

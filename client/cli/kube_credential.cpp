@@ -88,7 +88,8 @@ void add_kube_credential(CLI::App& program, Chosen& chosen) {
   RequestParams& request = arguments.request;
   request.waits = true;
   add_text(command, {"--root", "the cluster's client CA", "NAME"}, Need::required, request.root);
-  add_text(command, {"--profile", "if several apply", "NAME"}, Need::optional, request.profile);
+  add_text(command, {"--profile", "the profile, if several apply", "NAME"}, Need::optional,
+           request.profile);
   add_text(command, {"--user", "default: the home's name", "NAME"}, Need::optional, arguments.user);
   add_repeated(command, {"--group", "a Kubernetes group; may be repeated", "NAME"},
                arguments.groups);

@@ -57,7 +57,7 @@ CommandResult<Exit> run_login(const LoginArguments& typed, const Common& common,
   LoginArguments arguments = typed;
   if (!typed.link.empty()) {
     if (typed.roster_file || typed.known_hosts)
-      return usage("--to takes the place of --roster and --known-hosts");
+      return usage("--to can't be combined with --roster or --known-hosts");
     QUORATE_TRY(const home::QuorumLink link, home::parse_link(typed.link));
     arguments.roster_file = arguments.known_hosts = home::format(link);
   }
@@ -135,7 +135,7 @@ void add_login(CLI::App& program, Chosen& chosen) {
            arguments.wants_paste);
   add_text(
       command,
-      {"--user", "your name on servers, if it is not your account's here (remembered)", "NAME"},
+      {"--user", "your name on servers, if it differs from your local one (remembered)", "NAME"},
       Need::optional, arguments.user);
   add_text(command,
            {"--provider", "which provider, if the nodes offer several (remembered)", "URL"},

@@ -21,7 +21,7 @@ struct AdmitArguments : AdmitParams {
 
 CommandResult<Exit> run_admit(const AdmitArguments& arguments, const Common& common,
                               const Console& console) {
-  if (arguments.adds && arguments.replaces) return usage("--add and --replace exclude each other");
+  if (arguments.adds && arguments.replaces) return usage("--add and --replace can't be combined");
   AdmitParams params = static_cast<const AdmitParams&>(arguments);
   if (arguments.adds) params.second_card = AdmitParams::SecondCard::add;
   if (arguments.replaces) params.second_card = AdmitParams::SecondCard::replace;
@@ -64,7 +64,7 @@ CommandResult<Exit> print_people(const PeopleArguments& arguments, const changes
   const bool is_one = !arguments.name.empty();
   if (is_one && heads.of(arguments.name).number == 0)
     return usage("no change has the name " + arguments.name,
-                 "`quorate request list` shows those that wait");
+                 "`quorate request list` shows the pending ones");
   std::string text;
   Json people = Json::array();
   for (const auto& [name, head] : heads.all()) {
@@ -80,7 +80,8 @@ CommandResult<Exit> print_people(const PeopleArguments& arguments, const changes
     if (is_one && !lines.empty()) text += "  " + joined(lines, "\n  ") + "\n";
     people.push_back({{"name", name}, {"state", state}, {"groups", groups}, {"attributes", lines}});
   }
-  console.result(text.empty() ? "nobody is shared yet\n" : text, {{"people", people}});
+  console.result(text.empty() ? "the shared list of people is empty\n" : text,
+                 {{"people", people}});
   return Exit::done;
 }
 
@@ -165,9 +166,9 @@ void add_admit(CLI::App& program, Chosen& chosen) {
            arguments.allows_system_account);
   add_flag(command, {"--new-issuer", "trust the identity provider that a gateway's card names"},
            arguments.allows_new_issuer);
-  add_flag(command, {"--add", "take a second card under a known name, and keep the earlier keys"},
+  add_flag(command, {"--add", "add a second card for an existing name, and keep the earlier keys"},
            arguments.adds);
-  add_flag(command, {"--replace", "take a second card, and remove the earlier keys and clients"},
+  add_flag(command, {"--replace", "accept a new card, and remove the earlier keys and clients"},
            arguments.replaces);
   add_path(
       command,
@@ -183,15 +184,14 @@ void add_dismiss(CLI::App& program, Chosen& chosen) {
       std::string("Certificates stay valid until `quorate revoke`. ") + proposal_notes);
   auto& params = bind_command(command, chosen, run_proposal<DismissParams, dismiss>, Nodes::asked);
   add_files(command, {"NAME", "whom to dismiss"}, params.names);
-  add_grants(command, "take only", params.grants);
-  add_repeated(command, {"--their-key", "take only the key with this fingerprint", "SHA256:..."},
+  add_grants(command, "remove only", params.grants);
+  add_repeated(command, {"--their-key", "remove only the key with this fingerprint", "SHA256:..."},
                params.keys);
-  add_repeated(command, {"--client", "take only the client with this identity", "HEX"},
+  add_repeated(command, {"--client", "remove only the client with this identity", "HEX"},
                params.clients);
-  add_flag(
-      command,
-      {"--force", "dismiss a name that nobody has, against an admission that may still appear"},
-      params.is_forced);
+  add_flag(command,
+           {"--force", "dismiss an unknown name, to block an admission that may still arrive"},
+           params.is_forced);
   add_proposal_options(command, params.proposal);
 }
 
@@ -200,7 +200,7 @@ void add_people(CLI::App& program, Chosen& chosen) {
       program, "people", "List the people and servers that the operators have admitted or invited",
       "  quorate people\n  quorate people bob");
   auto& arguments = bind_command(command, chosen, run_people, Nodes::asked);
-  add_text(command, {"NAME", "show this one's keys, clients and roles"}, Need::optional,
+  add_text(command, {"NAME", "show the keys, clients and roles of this name"}, Need::optional,
            arguments.name);
   add_flag(command, {"--all", "also those who were dismissed"}, arguments.wants_all);
 }

@@ -31,7 +31,7 @@ CommandResult<Done> run_editor(const Path& file) {
       os::wait_for(child) == 0)
     return Done{};
   return usage("the editor failed, so nothing was proposed",
-               "$EDITOR names another, and --file takes a policy that you have edited");
+               "set $EDITOR to another editor, or pass an edited policy with --file");
 }
 
 CommandResult<ChangeResults> edit_policy(ChangeSession& session, const EditArguments& arguments) {
@@ -139,7 +139,7 @@ void add_setup_logins(CLI::App& setup, Chosen& chosen) {
        login.account_claim);
   add_repeated(command,
                {"--allow-system-account",
-                "a system account, such as admin, that its address may lead to", "NAME"},
+                "a system account, such as admin, that an email address may map to", "NAME"},
                login.system_accounts);
   add_repeated(command,
                {"--scope", "a scope to ask for beside openid and email, such as groups", "SCOPE"},
@@ -147,7 +147,7 @@ void add_setup_logins(CLI::App& setup, Chosen& chosen) {
   text({"--principal", "the account that people get", "TEXT"}, login.principal);
   text({"--root", "the root that signs", "NAME"}, login.root);
   text({"--validity", "how long a certificate lasts", "P"}, login.validity);
-  add_flag(command, {"--off", "take the login away again"}, login.turns_off);
+  add_flag(command, {"--off", "turn the login off again"}, login.turns_off);
   add_proposal_options(command, login.proposal);
 }
 

@@ -147,7 +147,8 @@ Exit print_delivered(const Console& console, const Delivered& delivered,
       "request " + id + ": " + description + "; left with " + joined(summary.nodes) + "\n";
   if (summary.state == wire::PendingState::ready) {
     text +=
-        "  it has enough approvals; unless its requester waits, they run `quorate request sign " +
+        "  it has enough approvals; unless its requester used --wait, they run `quorate request "
+        "sign " +
         id + "`\n";
   } else if (summary.state == wire::PendingState::waiting && !summary.may_approve.empty()) {
     text += "  it still waits for " + enumerated(summary.may_approve, " or ") + "\n";
@@ -194,9 +195,9 @@ CommandResult<Exit> run_approve_all(const ApprovalParams& params, const Common& 
                                     const Console& console) {
   if (params.is_confirmed || common.wants_json || params.output || params.own)
     return usage(
-        "--all asks a person about each request, since any operator can leave one; it takes no "
-        "--yes, --json, -o or --file",
-        "a script names the ID");
+        "--all prompts for each request, since any operator can submit one; it takes no --yes, "
+        "--json, -o or --file",
+        "in a script, give the request's ID");
   QUORATE_TRY(Client client, Client::open(common, console));
   std::optional<Exit> worst;
   QUORATE_CHECK(approve_all(client, params, [&](const CommandResult<Approval>& result) {
@@ -354,8 +355,8 @@ void add_approve(CLI::App& program, Chosen& chosen) {
                   "  leaves your approval with the nodes; `quorate request list` shows the IDs\n"
                   "  quorate approve alice.request\n"
                   "  adds your approval to the file; then `quorate request sign alice.request`",
-                  "An operator whose approval is the last that a change, a revocation or a bundle "
-                  "needs also puts it in force.");
+                  "If an operator gives the last approval that a change, revocation or bundle "
+                  "needs, this command also applies it.");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<ApproveArguments>();
   add_path(command,
@@ -376,11 +377,11 @@ void add_approve(CLI::App& program, Chosen& chosen) {
        "OWN"},
       arguments->own);
   add_flag(command, {"--yes", "approve without asking, for scripts"}, arguments->is_confirmed);
-  add_flag(
-      command,
-      {"--all",
-       "as an operator: ask about each change, revocation, bundle and ceremony that waits for you"},
-      arguments->takes_all);
+  add_flag(command,
+           {"--all",
+            "as an operator: review each change, revocation, bundle and ceremony that is waiting "
+            "for you"},
+           arguments->takes_all);
   add_request_id_or_file(command, arguments->file, Need::optional);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
     return run_approve(*arguments, all, console);
@@ -433,7 +434,7 @@ std::string format_waiting(const std::vector<signing::PendingSummary>& requests,
         "next: `quorate approve ID` shows a request and asks; `quorate decline ID --reason TEXT` "
         "declines it\n";
   if (has(wire::PendingState::ready))
-    text += "next: its requester finishes one that is ready with `quorate request sign ID`\n";
+    text += "next: once a request is ready, its requester runs `quorate request sign ID`\n";
   return text;
 }
 

@@ -94,7 +94,7 @@ std::string what_follows(const std::vector<RevocationEntry>& added) {
   if (certificates < std::ssize(added))
     text +=
         "The timer publishes the KRL that sshd reads; without a timer, run `quorate krl make`\n";
-  return text + "Was it a mistake? The entry stays until its end, so use another name or key: " +
+  return text + "Was it a mistake? The entry stays until it expires, so use another name or key: " +
          manual_page("docs/use/revoke.md") + "\n";
 }
 
@@ -119,7 +119,7 @@ std::vector<std::string> dismissals(const revocation::Outcome& outcome) {
 std::string format_dismissals(const std::vector<std::string>& commands) {
   if (commands.empty()) return "";
   std::string text = commands.front().find("--key") == std::string::npos
-                         ? "The nodes still list whom you revoked. Each operator runs:\n"
+                         ? "The nodes still list the people you revoked. Each operator runs:\n"
                          : "If the nodes list this key for a person NAME, each operator runs:\n";
   for (const std::string& command : commands) text += "  " + command + "\n";
   return text;
@@ -196,9 +196,10 @@ CommandResult<Done> read_acme_options(const RevokeArguments& arguments, RevokePa
 }
 
 CommandResult<std::chrono::seconds> read_pause(const std::string& every, const Console& console) {
-  if (console.style() == Style::json) return usage("--every never ends, so it takes no --json");
+  if (console.style() == Style::json)
+    return usage("--every runs until stopped, so it takes no --json");
   QUORATE_TRY(const std::uint64_t pause_s, parse_period(every));
-  if (pause_s == 0 || pause_s > x509::day_s) return usage("--every takes from 1s to 1d");
+  if (pause_s == 0 || pause_s > x509::day_s) return usage("--every must be from 1s to 1d");
   return std::chrono::seconds(pause_s);
 }
 
@@ -294,7 +295,7 @@ CommandResult<Exit> run_revoke(const RevokeArguments& arguments, const Common& c
 void add_what_options(CLI::App& command, RevokeParams& params) {
   add_repeated(
       command,
-      {"--except", "another person, whom the ledgers take for the one that you revoke", "NAME"},
+      {"--except", "leave out this person, whom the ledgers link to the one being revoked", "NAME"},
       params.what.spared);
   add_flag(command,
            {"--stolen",
@@ -314,10 +315,9 @@ void add_what_options(CLI::App& command, RevokeParams& params) {
            {"--allow-gaps",
             "only warn if too few ledgers can be read, or they disagree on a certificate"},
            params.allows_gaps);
-  add_flag(
-      command,
-      {"--batch", "move X.509 certificates into batches, which have room for 200,000 of a root"},
-      params.wants_batches);
+  add_flag(command,
+           {"--batch", "move X.509 certificates into batches, which hold up to 200,000 per root"},
+           params.wants_batches);
   add_path(command,
            {"--admin-key",
             "an administrator's key, to revoke an administrator, an operator or a root", "KEY"},
@@ -403,8 +403,8 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
       params.what.targets);
   add_text(command,
            {"--until",
-            "when the entry ends, such as 90d or 20271231Z; by default in ten years, or when the "
-            "certificate expires",
+            "when the entry expires, such as 90d or 20271231Z; by default in ten years, or when "
+            "the certificate expires",
             "T"},
            Need::optional, params.what.until);
   add_flag(command, {"--list", "show the current revocation list"}, arguments.is_to_list);

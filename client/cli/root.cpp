@@ -118,7 +118,7 @@ CommandResult<Exit> run_root_trust(const RootTrustArguments& arguments, const Co
 
 void add_root_trust(CLI::App& root, Chosen& chosen) {
   CLI::App& command = add_command(
-      root, "trust", "Print what verifiers must trust: a root, and those before and after it",
+      root, "trust", "Print what verifiers must trust: a root, its predecessors and successors",
       "  quorate root trust ssh-users -o /etc/quorate/ssh_user_ca.pub\n"
       "  quorate root trust ssh-hosts --hosts '*.corp.example' -o quorate_known_hosts\n"
       "  quorate root trust tls -o tls.pem");

@@ -66,7 +66,7 @@ CommandResult<Exit> run_accept_all(const AcceptArguments& arguments, const Commo
   QUORATE_TRY(const std::vector<OperatorResult> results, accept_all_ceremonies(client, arguments));
   if (results.empty())
     return rejection("not_waiting", "no reshare, deal or import waits at " + joined(common.nodes),
-                     "`quorate status` shows the ceremonies that wait");
+                     "`quorate status` shows the pending ceremonies");
   std::string text;
   Json ceremonies = Json::array();
   for (const OperatorResult& result : results) {
@@ -83,7 +83,7 @@ CommandResult<Exit> run_accept(const AcceptArguments& arguments, const Common& c
                                const Console& console) {
   if (arguments.takes_all) return run_accept_all(arguments, common, console);
   if (arguments.ceremony.empty() && !arguments.from)
-    return usage("name the ceremony", "`quorate status` shows the ceremonies that wait");
+    return usage("name the ceremony", "`quorate status` shows the pending ceremonies");
   QUORATE_TRY(Client client, Client::open(common, console));
   AcceptParams params = static_cast<const AcceptParams&>(arguments);
   params.sends_nothing = arguments.save.has_value();

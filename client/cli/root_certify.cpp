@@ -126,7 +126,7 @@ CommandResult<Exit> print(const Console& console, const PublishedChain& publishe
   if (published.chain.certificates.empty())
     text += "  next: give clients what `quorate root show " + root + " --format x509` writes\n";
   if (!x509::intermediates(published.chain).empty())
-    text += "  new and renewed certificates have it behind them\n";
+    text += "  new and renewed certificates come with this chain\n";
   console.result(text, {{"root", root}, {"chain", chain_json(published.chain)}});
   return Exit::done;
 }

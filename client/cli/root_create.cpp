@@ -240,7 +240,7 @@ CommandResult<Done> compare_ceremony(const ceremony::Proposal& proposal) {
   }
   return command_error(
       {Code::message_differs,
-       "the file is for another ceremony than the one you typed: nothing was dealt"},
+       "the file is for another ceremony, not the one you typed: nothing was dealt"},
       "unless you mistyped, somebody has changed the proposal on its way here");
 }
 
@@ -304,7 +304,7 @@ void add_root_create(CLI::App& root, Chosen& chosen) {
                "ssh-user-ca, ssh-host-ca, file, access, bundle, revocation, apt, git, sums, rpm, "
                "minisign, nix, cosign or x509-ca");
   add_text(command,
-           {"--like", "take all that is not given from this root, which the new one is to replace",
+           {"--like", "copy unspecified settings from this root, which the new one will replace",
             "ROOT"},
            Need::optional, arguments.like);
   add_text(command, {"--algorithm", "only ed25519; for RSA, use `quorate root deal`", "A"},

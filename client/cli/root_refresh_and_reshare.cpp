@@ -155,11 +155,11 @@ void add_reshare_params(CLI::App& command, ReshareParams& params, Need name) {
   add_leave_behind(command, params.left_behind);
   add_administrators(command, params.signers);
   add_operator_key(command, params.signers);
-  add_flag(
-      command,
-      {"--without-handover",
-       "go on although too few members can tell the new ones what is revoked, released or retired"},
-      params.is_without_handover);
+  add_flag(command,
+           {"--without-handover",
+            "continue even if too few members can tell the new ones what is revoked, released or "
+            "retired"},
+           params.is_without_handover);
 }
 
 }  // namespace
@@ -197,8 +197,7 @@ void add_root_reshare(CLI::App& root, Chosen& chosen) {
            Need::optional, params.members);
   add_repeated(reshare,
                {"--replace",
-                "give a member's place to a node of the roster, or to the node of a card file; may "
-                "be repeated",
+                "replace a member with a node from the roster or from a card file; may be repeated",
                 "OLD=NEW"},
                params.replacements);
   add_flag(reshare, {"--all", "with --replace: in every root that has that member"},
@@ -224,7 +223,7 @@ void add_root_reshare(CLI::App& root, Chosen& chosen) {
   add_wait_for_operators(repair, repaired.signers.waits_for_operators);
 
   CLI::App& handover = add_command(
-      root, "handover", "Finish a reshare: tell members that wait what the old ones knew",
+      root, "handover", "Finish a reshare: pass the old members' state to waiting members",
       "  quorate root handover releases");
   add_text(handover, {"NAME", "the root"}, Need::required,
            bind_command(handover, chosen, run_handover, Nodes::asked, default_timeout_s).name);

@@ -63,8 +63,7 @@ void pass_cards_on(const RosterAddition& addition, const Common& common, const C
   if (!roots || roots->empty()) return;
   const std::vector<std::string> silent = bring_cards(*client, cards);
   if (!silent.empty())
-    console.note(joined(silent) +
-                 " did not answer; a later `quorate status` brings them the cards");
+    console.note(joined(silent) + " did not answer; a later `quorate status` sends them the cards");
 }
 
 CommandResult<Exit> run_roster_add(const RosterAddArguments& arguments, const Common& common,

@@ -93,7 +93,7 @@ CommandResult<Exit> run_setup_alerts(const AlertParams& params, const Common& co
       "looks for it at " +
       params.alertmanager + ": " + manual_page("docs/run/deliver-alerts.md") + "\n";
   text += done.needs_merge
-              ? "prometheus.yml is yours, and was kept. Next: merge " + display(done.files.back()) +
+              ? "The existing prometheus.yml was kept. Next: merge " + display(done.files.back()) +
                     " into it, or replace it with --force; then reload Prometheus\n"
               : "Next: reload Prometheus\n";
   console.result(text, {{"files", files}, {"targets", targets}, {"merge", done.needs_merge}});
@@ -114,7 +114,7 @@ CommandResult<Exit> run_setup_tls(const SetupRootsArguments& typed, const Common
 }
 
 void add_tls_options(CLI::App& command, SetupRootsArguments& arguments) {
-  add_text(command, {"--subject", "tls: its name (default: made of the quorum's)", "DN"},
+  add_text(command, {"--subject", "tls: its name (default: based on the quorum's)", "DN"},
            Need::optional, arguments.terms.subject);
   add_list(command,
            {"--scope", "tls: more domains and networks that it may certify; can't be changed later",
@@ -130,8 +130,8 @@ void add_setup_tls(CLI::App& setup, Chosen& chosen) {
   CLI::App& command =
       add_command(setup, "tls", "Add the root for TLS certificates",
                   "  quorate setup tls --crl http://trust.corp.example/tls.crl.der",
-                  "It waits until all other operators have run `quorate approve --all`. The RSA "
-                  "key is whole on this computer while it is split.");
+                  "It waits until all other operators have run `quorate approve --all`. The whole "
+                  "RSA key exists on this computer while it is being split.");
   auto& arguments = bind_command(command, chosen, run_setup_tls, Nodes::asked, default_timeout_s);
   add_domain(command, arguments.domain);
   add_tls_options(command, arguments);
@@ -216,7 +216,8 @@ CommandResult<Exit> as_owner_of(const Path& home, const Console& console,
   }
   const std::optional<int> status = child < 0 ? std::nullopt : os::wait_for(child);
   if (status && WIFEXITED(*status)) return static_cast<Exit>(WEXITSTATUS(*status));
-  return command_error({Code::internal, "the process for the timer's home did not end by itself"});
+  return command_error(
+      {Code::internal, "the process that sets up the timer's home did not exit normally"});
 }
 
 CommandResult<Exit> run_setup_timer(const TimerArguments& arguments, const Common& common,
@@ -287,7 +288,7 @@ void add_setup_timer(CLI::App& setup, Chosen& chosen) {
 }  // namespace
 
 void add_setup(CLI::App& program, Chosen& chosen) {
-  CLI::App& setup = add_group(program, "setup", "Take a new quorum into service",
+  CLI::App& setup = add_group(program, "setup", "Put a new quorum into service",
                               "  quorate setup quorum --help\n"
                               "  quorate setup tls\n"
                               "  quorate setup alerts");

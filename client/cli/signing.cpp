@@ -199,7 +199,7 @@ CommandResult<Exit> print(const Console& console, const SavedRequest& saved,
 
 CommandResult<Exit> print(const Console& console, const SavedRequest& saved) {
   const std::string id = to_hex(statement::request_id(saved.request.statement));
-  return print(console, saved, "request " + id + ", sent to nobody yet\n", {{"request", id}});
+  return print(console, saved, "request " + id + ", not sent yet\n", {{"request", id}});
 }
 
 CommandResult<Exit> print(const Console& console, const CertifiedX509Root& root) {

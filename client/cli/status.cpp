@@ -177,7 +177,7 @@ void add_status(CLI::App& program, Chosen& chosen) {
       "shows\n"
       "  that signing, revoking or renewing would fail");
   auto& arguments = bind_command(command, chosen, run_status, Nodes::asked);
-  add_flag(command, {"--watch", "look again every two seconds"}, arguments.is_watching);
+  add_flag(command, {"--watch", "refresh every two seconds"}, arguments.is_watching);
   add_path(command, {"--page", "also write the status as a web page", "FILE"}, arguments.page);
   add_path(command, {"--metrics", "also write the status for Prometheus", "FILE"},
            arguments.metrics);

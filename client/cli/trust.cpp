@@ -93,12 +93,12 @@ CommandResult<Exit> verify_file(const Path& path, const Common& common, const Co
   if (file.is_bundle) {
     console.result(
         display(path) + (file.is_known ? ": a trust bundle of the chain that this client follows\n"
-                                       : ": the next trust bundle, signed as it must be\n"),
+                                       : ": the next trust bundle, correctly signed\n"),
         {{"kind", "bundle"}, {"holds", true}, {"known", file.is_known}});
     return Exit::done;
   }
-  std::string text = display(path) + ": a revocation list of the root that counts";
-  if (file.is_older) text += ", OLDER than the one that is held here";
+  std::string text = display(path) + ": a revocation list signed by the trusted root";
+  if (file.is_older) text += ", OLDER than the one stored here";
   if (file.is_overdue) text += ", OVERDUE";
   console.result(text + "\n", {{"kind", "revocation"},
                                {"holds", true},
@@ -249,13 +249,13 @@ void add_propose(CLI::App& trust, Chosen& chosen) {
 
 void add_trust_renew(CLI::App& trust, Chosen& chosen) {
   CLI::App& command = add_command(
-      trust, "renew", "Sign the next bundle: as the last one, with the roots' present members",
+      trust, "renew", "Sign the next bundle: a copy of the last, with the roots' current members",
       "  quorate trust renew\n"
       "  quorate trust renew --add ssh-users-2");
   auto& arguments = bind_command(command, chosen, run_renew, Nodes::asked);
   add_text(command, {"--life", "how long it is valid, such as 90d (default: as the last one)", "P"},
            Need::optional, arguments.life);
-  add_list(command, {"--add", "roots of this quorum that it should name as well", "A,B,..."},
+  add_list(command, {"--add", "roots of this quorum to add to the bundle", "A,B,..."},
            Need::optional, arguments.added);
   add_bundle_signing(command, arguments.signing);
 }

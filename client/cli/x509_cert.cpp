@@ -65,9 +65,9 @@ CommandResult<x509::CertificateOptions> options_of(const X509Subject& subject) {
   for (const std::string& uri : subject.uris) out.more_names.push_back("URI:" + uri);
   for (const std::string& upn : subject.upns) out.more_names.push_back("UPN:" + upn);
   if (subject.is_issuing == subject.scope.empty())
-    return usage("an issuing CA takes both --issuing and --scope");
+    return usage("an issuing CA needs both --issuing and --scope");
   if (subject.is_issuing && !(out.names.empty() && out.more_names.empty()))
-    return usage("an issuing CA has a --scope in the place of names",
+    return usage("an issuing CA has a --scope instead of names",
                  "leave --name, --uri and --upn out");
   out.parts = parts_of(subject);
   out.common_name = subject.common_name;
@@ -96,7 +96,7 @@ CommandResult<x509::Applicant> read_applicant(const X509Subject& subject) {
   std::optional<x509::Csr> csr;
   if (subject.csr) {
     if (!subject.key_type.empty())
-      return usage("--key-type is for a new key, and a CSR brings its own", "leave one out");
+      return usage("--key-type is for a new key, but a CSR already has a key", "leave one out");
     QUORATE_TRY(const std::string file,
                 home::read_file(*subject.csr, ssh::armour_limit(x509::csr_limit)));
     Result<x509::Csr> read = x509::read_csr(bytes_of(file));
@@ -116,9 +116,9 @@ CommandResult<keys::Wiped> new_passphrase(const std::optional<Path>& file, const
                  "give it with --passphrase-file FILE");
   if (first->size() == 0)
     return usage("the passphrase is empty, and programs disagree on what that means in PKCS#12",
-                 "choose one, or write the key without one by -o NAME.pem");
+                 "choose one, or use -o NAME.pem to write an unencrypted key");
   if (!file) {
-    QUORATE_TRY(const keys::Wiped second, keys::prompt_passphrase("The same again: "));
+    QUORATE_TRY(const keys::Wiped second, keys::prompt_passphrase("Repeat the passphrase: "));
     if (second.expose_text() != first->expose_text()) return usage("the two passphrases differ");
   }
   if (!is_printable(first->expose_text()))

@@ -62,7 +62,8 @@ Result<Evaluations> Evaluations::read(const http::Request& request, const Config
     const json semantic = options->value("evaluations_semantic", json(names[0]));
     const auto found = std::find(names.begin(), names.end(), semantic);
     if (found == names.end()) {
-      return fail(Code::malformed, "`evaluations_semantic` is none of AuthZEN's three");
+      return fail(Code::malformed,
+                  "`evaluations_semantic` is not one of the three values that AuthZEN defines");
     }
     evaluations.semantic_ = static_cast<Semantic>(found - names.begin());
   }

@@ -113,7 +113,7 @@ Status read_trust(Section& file, Config& config) {
   }
   if (!trust.quorum.empty() && trust.refresh_s > statement::longest_access_s / 4)
     return section.expected("refresh",
-                            "at most 15m, since the nodes' confirmation counts for an hour");
+                            "at most 15m, since the nodes' confirmation is valid for an hour");
   QUORATE_CHECK(section.finish());
   config.trust = std::move(trust);
   return Done{};
@@ -154,9 +154,9 @@ Status read_tls(Section& file, Config& config) {
   QUORATE_TRY(Section section, file.section("tls"));
   QUORATE_TRY(config.tls_roots, read_root_keys(section));
   if (config.certificate_header.empty())
-    config.notes.push_back(
-        remark(section, "roots",
-               "`certificate_header` beside [tls]: without it no proxy can show a certificate"));
+    config.notes.push_back(remark(
+        section, "roots",
+        "`certificate_header` with [tls]: without it the proxy can't pass on a certificate"));
   return section.finish();
 }
 
@@ -169,14 +169,14 @@ Status read_bearer_sites(Section& file, Config& config) {
       return section.expected("url", "https://HOST or https://HOST:PORT (http only on loopback)");
     if (site->url == config.name)
       return section.expected(
-          "url", "another text than the gateway's `name`, which counts at all of its sites");
+          "url", "a value other than the gateway's `name`, which is accepted at all of its sites");
     QUORATE_TRY(const bool takes_tokens, section.truth_or("bearer", false));
     QUORATE_CHECK(section.finish());
     // Some proxies pass on whatever port a visitor writes into `Host`.
     if (takes_tokens && std::ranges::count(config.bearer_sites, site->host_name(),
                                            &attestation::Site::host_name) > 0)
-      return section.expected("url",
-                              "a host that no other [[site]] has: ports can't keep tokens apart");
+      return section.expected(
+          "url", "a host that no other [[site]] has: tokens can't be restricted to a port");
     if (takes_tokens) config.bearer_sites.push_back(*site);
   }
   return Done{};
@@ -189,10 +189,9 @@ Status read_ssh(Section& file, Config& config) {
   QUORATE_TRY(settings.roots, read_root_keys(section));
   QUORATE_TRY(settings.resource, some_text(section, "resource"));
   if (settings.resource.ends_with('/')) {
-    config.notes.push_back(
-        remark(section, "resource",
-               "a text without a last slash: what the attestation must name is " +
-                   settings.resource + "/ACCOUNT, with two of them"));
+    config.notes.push_back(remark(section, "resource",
+                                  "no trailing slash: the attestation would have to name " +
+                                      settings.resource + "/ACCOUNT, with a double slash"));
   }
   QUORATE_TRY(settings.action, some_text(section, "action"));
   if (section.has("audience")) {

@@ -127,19 +127,19 @@ std::string revocable_name(const ssh::ParsedCertificate& certificate) {
 Result<SshLogin> read_certificate(std::string_view line, const SshSettings& settings) {
   QUORATE_TRY(const ssh::ParsedCertificate certificate, ssh::ParsedCertificate::parse_line(line));
   if (std::ranges::find(settings.roots, certificate.ca) == settings.roots.end()) {
-    return fail(Code::unknown_root, "the certificate is by " + certificate.ca.fingerprint() +
-                                        ", which [ssh] does not name");
+    return fail(Code::unknown_root, "the certificate is signed by " + certificate.ca.fingerprint() +
+                                        ", which is not listed in [ssh]");
   }
   if (!certificate.signature_valid) {
     return fail(Code::signature_invalid, "the certificate's signature does not verify");
   }
   if (certificate.fields.type != ssh::CertificateType::user) {
-    return fail(Code::malformed, "this is a host's certificate");
+    return fail(Code::malformed, "this is a host certificate");
   }
   for (const ssh::Option& option : certificate.fields.critical) {
     if (!ssh::is_critical_option(option.name) || ssh::is_option_of_others(option.name)) {
-      return fail(Code::option_not_allowed,
-                  "the certificate has the critical option " + option.name + ", unknown here");
+      return fail(Code::option_not_allowed, "the certificate has the critical option " +
+                                                option.name + ", which is not supported");
     }
   }
   QUORATE_TRY(const ssh::PublicKey subject, ssh::PublicKey::parse(certificate.fields.subject));
@@ -275,7 +275,7 @@ Verdict Authorizer::admit(const Question& question, const Moment& moment) {
       question.subject != verdict.subject) {
     return refused(
         question, moment.now_s, Reason::resource,
-        "it is about " + verdict.subject + ", and the program asks for " + question.subject);
+        "it is about " + verdict.subject + ", but the caller asked about " + question.subject);
   }
   return verdict;
 }
@@ -450,7 +450,7 @@ Result<SshLogin> read_login(std::string_view body, const SshSettings& settings) 
   const std::string_view user = take_until(body, '\n');
   const bool is_user = !user.empty() && user.size() <= max_user_length &&
                        is_made_of(user, Letters::any_case, "._-@");
-  if (!is_user) return fail(Code::malformed, "this is not a user's name");
+  if (!is_user) return fail(Code::malformed, "this is not a valid user name");
   QUORATE_TRY(SshLogin login, read_certificate(take_until(body, '\n'), settings));
   login.user = user;
   return login;

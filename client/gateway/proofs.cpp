@@ -32,7 +32,8 @@ Result<PossessedKey> by_dpop(const Question& question, std::uint64_t now_s,
 
 Result<PossessedKey> by_ssh(const Question& question, const ProofContext& asker) {
   if (asker.challenge.empty()) {
-    return fail(Code::expired, "the SSH signature answers no open challenge of this gateway");
+    return fail(Code::expired,
+                "the SSH signature does not match an open challenge of this gateway");
   }
   return attestation::verify_ssh(bytes_of(question.shown.signature),
                                  {asker.audience, asker.challenge});
@@ -64,15 +65,15 @@ Result<std::string> name_of_client(ByteView der) {
       (X509_get_extension_flags(read.get()) & (EXFLAG_XKUSAGE | EXFLAG_CA | EXFLAG_CRITICAL)) !=
           EXFLAG_XKUSAGE ||
       X509_check_purpose(read.get(), X509_PURPOSE_SSL_CLIENT, 0) != 1)
-    return fail(Code::option_not_allowed, "is not a client's");
+    return fail(Code::option_not_allowed, "is not valid for client authentication");
   const X509_NAME* const subject = X509_get_subject_name(read.get());
   const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
   if (at < 0 || X509_NAME_get_index_by_NID(subject, NID_commonName, at) >= 0)
-    return fail(Code::malformed, "has not exactly one common name");
+    return fail(Code::malformed, "does not have exactly one common name");
   unsigned char* utf8 = nullptr;
   const int size =
       ASN1_STRING_to_UTF8(&utf8, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
-  if (size < 0) return fail(Code::malformed, "has a common name that is no text");
+  if (size < 0) return fail(Code::malformed, "has a common name that is not valid text");
   std::string common_name(utf8, utf8 + size);
   OPENSSL_free(utf8);
   return common_name;
@@ -155,9 +156,9 @@ Result<TlsClients::Verified> TlsClients::verify(const std::string& forwarded) {
   const auto root = std::ranges::find_if(
       roots_, [&](const ssh::PublicKey& key) { return x509::is_signed_by(der, key); });
   const auto root_id = root == roots_.end() ? std::nullopt : statement::root_id_of(*root);
-  if (!root_id) return fail(Code::unknown_root, "is by no root that [tls] names");
+  if (!root_id) return fail(Code::unknown_root, "is not signed by a root listed in [tls]");
   QUORATE_TRY(const x509::Certificate certificate, x509::read_certificate(der));
-  if (!certificate.key) return fail(Code::key_not_allowed, "has a key that no quorum certifies");
+  if (!certificate.key) return fail(Code::key_not_allowed, "has an unsupported key");
   QUORATE_TRY(std::string common_name, name_of_client(der));
   if (known_.size() == Certificates::limit) known_.clear();
   return known_[forwarded] = {std::move(common_name), certificate.validity, *root_id,
@@ -181,8 +182,8 @@ void TlsClients::restrict_to_holder(attestation::Decision& decision, const std::
   if (!verified) {
     deny(attestation::Reason::possession, verified.error().message);
   } else if (verified->common_name != decision.access->sub_id) {
-    deny(attestation::Reason::possession, "is that of " + printable(verified->common_name) +
-                                              ", and the attestation is about " +
+    deny(attestation::Reason::possession, "belongs to " + printable(verified->common_name) +
+                                              ", but the attestation is about " +
                                               decision.access->sub_id);
   } else if (now_s < verified->validity.valid_after) {
     deny(attestation::Reason::not_yet, "is not valid yet");
@@ -196,7 +197,7 @@ void TlsClients::restrict_to_holder(attestation::Decision& decision, const std::
   } else if (batched.lacking.contains(verified->root_id)) {
     deny(attestation::Reason::revocation_stale,
          "may be revoked in batch-" + to_hex(batched.lacking.at(verified->root_id)) +
-             ", which this gateway has not got from its trust folder");
+             ", which this gateway has not loaded from its trust folder");
   }
 }
 

@@ -45,7 +45,7 @@ Unexpected<Error> wrong(std::string_view header, std::string_view reason) {
 
 Result<std::string> header_or(const http::Request& request, std::string_view name,
                               std::string_view otherwise) {
-  if (request.is_repeated(name)) return wrong(name, "is there twice");
+  if (request.is_repeated(name)) return wrong(name, "appears twice");
   return std::string(request.header(name).value_or(otherwise));
 }
 
@@ -109,8 +109,8 @@ Result<OriginalRequest> read_ingress(const http::Request& request) {
   }
   QUORATE_TRY(const std::string site, host_of(std::string(path.substr(ingress_prefix.size() + 1))));
   if (original.host != site && !original.host.starts_with(site + ":")) {
-    return fail(Code::malformed, "the client asks " + site + " and writes " + original.host +
-                                     " into the header Host");
+    return fail(Code::malformed,
+                "the request is for " + site + " but has " + original.host + " in its Host header");
   }
   return original;
 }
@@ -144,7 +144,7 @@ Result<OriginalRequest> read_original(const http::Request& request, Endpoint end
 Result<Bytes> attestation_bytes(std::string_view base64url) {
   Result<Bytes> bytes = attestation::from_url_base64(base64url, attestation::Padding::forbidden);
   if (bytes) return bytes;
-  return fail(Code::malformed, "the attestation is not base64url in its one form without padding");
+  return fail(Code::malformed, "the attestation is not canonical base64url without padding");
 }
 
 // `malformed`, and the errors of `find`.
@@ -224,7 +224,8 @@ Result<std::string> text(const json& object, const char* member, std::string_vie
   const auto found = object.find(member);
   if (found == object.end() || !found->is_string() ||
       found->get_ref<const std::string&>().empty()) {
-    return fail(Code::malformed, std::string(where) + "`" + member + "` is missing, or not text");
+    return fail(Code::malformed,
+                std::string(where) + "`" + member + "` is missing, or not a string");
   }
   return found->get<std::string>();
 }
@@ -260,7 +261,7 @@ Status check_known(const json& object, std::initializer_list<std::string_view> o
   for (const auto& [name, value] : object.items()) {
     const bool is_known = std::ranges::find(shown_members, name) != shown_members.end() ||
                           std::ranges::find(others, name) != others.end();
-    if (!is_known) return fail(Code::malformed, "there is no member `" + name + "`");
+    if (!is_known) return fail(Code::malformed, "unknown member `" + name + "`");
   }
   return Done{};
 }
@@ -370,7 +371,7 @@ Result<Question> read_caller(const http::Request& request, Endpoint endpoint,
                              const Config& config) {
   // People come through the proxy too: nobody else has a reason to be here.
   if (!config.trusts(request.peer)) {
-    return fail(Code::requester_not_allowed, request.peer + " is not among `trusted`");
+    return fail(Code::requester_not_allowed, request.peer + " is not listed in `trusted`");
   }
   Question question;
   question.endpoint = endpoint;
@@ -440,9 +441,9 @@ Status call(const Evaluation& own, const Evaluation& shared, Question& question)
 Result<json> read_json(const http::Request& request, Endpoint endpoint) {
   if (request.method != "POST") return fail(Code::malformed, "only POST is accepted here");
   if (endpoint == Endpoint::authzen && !is_called_json(request)) {
-    return fail(Code::malformed, "the question is not of the type application/json");
+    return fail(Code::malformed, "the Content-Type must be application/json");
   }
-  return jose::parse_object(request.body, "the question");
+  return jose::parse_object(request.body, "the request body");
 }
 
 }  // namespace quorate::gateway

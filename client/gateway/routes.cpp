@@ -52,11 +52,11 @@ std::string_view better_than(std::string_view host) {
   if (!is_ascii) return "a host name as browsers send it: xn--…, which `idn2 NAME` prints";
   if (host.find('/') != host.npos) return "a host name alone, without https:// and without a path";
   if (host.find(':', host.starts_with('[') ? host.find(']') : 0) != host.npos) {
-    return "a host name without a port: a route is for all of its host's";
+    return "a host name without a port: a route applies to all ports";
   }
   if (host == "*") return "a host name; for any host, leave `host` out of every [[route]]";
   if (is_ipv6(host) || is_domain(host.substr(host.starts_with("*.") ? 2 : 0))) return {};
-  return "a host name like \"wiki.example.com\", or \"*.example.com\" for any one name before it";
+  return "a host name like \"wiki.example.com\", or \"*.example.com\" for any direct subdomain";
 }
 
 Status read_host(Section& section, Route& route, std::vector<std::string>& notes) {
@@ -69,7 +69,7 @@ Status read_host(Section& section, Route& route, std::vector<std::string>& notes
   if (route.host->empty() || route.host->find(':') != std::string::npos) {
     return section.expected("host", better);
   }
-  notes.push_back(remark(section, "host", better) + ". No request is for this route");
+  notes.push_back(remark(section, "host", better) + ". No request can match this route");
   return Done{};
 }
 
@@ -87,9 +87,9 @@ void decode_path(const Section& section, Route& route, std::vector<std::string>&
   route.path = written;
   notes.push_back(
       remark(section, "path",
-             "a path that is let through (" +
+             "a path that the gateway can let through (" +
                  (possible ? "not one with an escaped slash" : possible.error().message) +
-                 "). No request is for this route"));
+                 "). No request can match this route"));
 }
 
 Status read_path(Section& section, Route& route, std::vector<std::string>& notes) {
@@ -105,9 +105,9 @@ Status read_path(Section& section, Route& route, std::vector<std::string>& notes
     return section.expected("path", "\"/page\", or \"/folder/*\" for all below");
   }
   if (route.path.find_first_of("?#") != std::string::npos) {
-    notes.push_back(remark(section, "path",
-                           "a path without a query, which routes do not look at. No request is for "
-                           "this route"));
+    notes.push_back(
+        remark(section, "path",
+               "a path without a query, which routes ignore. No request can match this route"));
     return Done{};
   }
   // Other proxies have places and patterns there.
@@ -128,7 +128,7 @@ Status read_methods(Section& section, Route& route, std::vector<std::string>& no
   }
   for (const Item& item : items) {
     if (!is_token(item.text)) {
-      return section.expected("methods", item, "methods of HTTP, as in [\"GET\", \"HEAD\"]");
+      return section.expected("methods", item, "HTTP methods, as in [\"GET\", \"HEAD\"]");
     }
     const std::string usual = in_upper_case(item.text);
     const bool is_known = is_known_method(usual);
@@ -138,7 +138,7 @@ Status read_methods(Section& section, Route& route, std::vector<std::string>& no
     notes.push_back(
         section
             .expected("methods", item,
-                      "methods of HTTP, and `" + item.text + "` is not a known one" +
+                      "HTTP methods, and `" + item.text + "` is not a known one" +
                           (means_any ? "; leave `methods` out for any"
                                      : settings::did_you_mean(item.text, known_methods())))
             .value()
@@ -224,8 +224,8 @@ std::string called(const Route& route) {
 }
 
 std::string in_wrong_order(const Route& narrow, const Route& wide) {
-  return called(narrow) + " stands after " + called(wide) +
-         ", which is wider and asks for something else; put the narrower one first";
+  return called(narrow) + " comes after " + called(wide) +
+         ", which is wider and requires different access; put the narrower one first";
 }
 
 std::string is_alone(const Route& page) {
@@ -245,7 +245,7 @@ std::string doubt(const Route& other, const Route& first, const RequestTarget& t
                            (!other.methods.empty() || first.methods.empty());
     if (!is_second) return {};
     return called(other) + " and " + called(first) +
-           " are for the same requests, and ask for different things";
+           " match the same requests, but require different access";
   }
   // Whoever names the ending has thought of it.
   const bool is_meant = has_an_ending(first.path, folder_of(other));
@@ -262,8 +262,8 @@ std::string doubt(const Route& other, const Route& first, const RequestTarget& t
   if (!is_near) return is_alone(other);
   if (is_narrower(first, other)) return in_wrong_order(first, other);
   return "the request differs from " + called(other) +
-         " only in its method, in upper and lower case, in a last slash or in an ending like "
-         "`.json`, and the program behind may not tell them apart";
+         " only in its method, letter case, a trailing slash or a suffix like `.json`, and the "
+         "application may not tell them apart";
 }
 
 constexpr std::string_view something_below = "/~something";
@@ -298,7 +298,7 @@ Result<const Route*> decide(const std::vector<Route>& routes, const RequestTarge
       return is_one_page(route) && is_for_host(route, target.host) &&
              is_below(target.path, folder_of(route));
     });
-    return fail(Code::field_not_allowed, "no route of gateway.toml is for this request" +
+    return fail(Code::field_not_allowed, "no route of gateway.toml matches this request" +
                                              (page == routes.end() ? "" : "; " + is_alone(*page)));
   }
   for (const Route& other : routes) {
@@ -333,7 +333,7 @@ std::string unreachable_reason(const Route& route, const std::vector<Route>& rou
     if (reason.empty()) reason = found.error().message;
   }
   if (reason.empty()) return {};
-  return "nobody gets there" + (refused == methods.size() ? "" : " by " + method_list) + ": " +
+  return "nobody has access" + (refused == methods.size() ? "" : " by " + method_list) + ": " +
          reason;
 }
 
@@ -365,7 +365,8 @@ Result<Route> read_route(Section& section, std::vector<std::string>& notes) {
     QUORATE_TRY(route.resource, some_text(section, "resource"));
     QUORATE_TRY(route.action, some_text(section, "action"));
   } else if (section.has("resource") || section.has("action")) {
-    return section.expected("public", "no `resource` or `action` beside it: anybody may pass");
+    return section.expected("public",
+                            "no `resource` or `action` with it: anybody may use a public route");
   }
   QUORATE_TRY(route.takes_escaped_slashes, section.truth_or("escaped_slashes", true));
   QUORATE_CHECK(section.finish());
@@ -401,7 +402,7 @@ Result<const Route*> find_route(const std::vector<Route>& routes, std::string_vi
                                 std::string_view host, std::string_view path) {
   // Programs that do not mind the case would do what no route for that method has allowed.
   if (const std::string usual = in_upper_case(method); usual != method && is_known_method(usual)) {
-    return fail(Code::field_not_allowed, "the method " + usual + " is written in another case");
+    return fail(Code::field_not_allowed, "the method " + usual + " must be in upper case");
   }
   if (path.find('%') == path.npos && http::parse_target(path))
     return decide_by_method(routes, {method, host, path});
@@ -419,7 +420,7 @@ Result<const Route*> find_route(const std::vector<Route>& routes, std::string_vi
   if (found == nullptr)
     return fail(
         Code::malformed,
-        "programs read this path in several ways, which don't all need the same permission");
+        "applications can interpret this path in several ways, which need different permissions");
   all.push_back(found);
   const auto refuses_slashes = [](const Route* route) {
     return route != nullptr && !route->takes_escaped_slashes;

@@ -35,10 +35,9 @@ Result<Policy> load_policy(const Config& config, const PolicySource& source,
   QUORATE_TRY(const bool needs_bundle, Policy::needs_bundle(source.text, source.file));
   if (!needs_bundle) return Policy::load(source.text, source.file, source.read);
   if (!config.needs_bundle) {
-    return fail(Code::configuration,
-                source.file +
-                    " lists no roots: they come from the trust bundle, which gateway.toml"
-                    " does without (not_demanded)");
+    return fail(Code::configuration, source.file +
+                                         " lists no roots: they come from the trust bundle, which "
+                                         "gateway.toml disables (not_demanded)");
   }
   if (trust == nullptr || trust->chain().links().empty()) {
     return fail(Code::configuration,
@@ -57,7 +56,7 @@ bool BatchedCertificates::names(std::string_view entry, std::uint64_t now_s) con
 Result<TrustKeeper::Taken> TrustKeeper::take(Kind kind, std::string_view text) {
   if (kind == Kind::bundle) return take_bundle(text);
   if (!lists_) {
-    return fail(Code::configuration, "no trust bundle says yet whose revocation list counts");
+    return fail(Code::configuration, "there is no trust bundle yet to name the revocation root");
   }
   QUORATE_TRY(const attestation::Envelope envelope,
               attestation::parse_envelope(bytes_of(text), attestation::revocation_form));
@@ -142,7 +141,7 @@ Result<TrustKeeper::Taken> TrustKeeper::take_batch(ByteView bytes) {
   if (wanted == named.end() || batches_.contains(hash)) return Taken::nothing;
   QUORATE_TRY(statement::Batch batch, statement::decode_batch(bytes));
   if (batch.root_id != wanted->second)
-    return fail(Code::malformed, "it is of another root than the revocation list says");
+    return fail(Code::malformed, "its root differs from the one in the revocation list");
   std::erase_if(batches_, [&](const auto& entry) { return !named.contains(entry.first); });
   batches_.emplace(hash, std::make_shared<const statement::Batch>(std::move(batch)));
   return Taken::news;
@@ -171,8 +170,8 @@ Result<std::shared_ptr<const TrustState>> TrustState::of(const Config& config,
                                                          const Confirmation& confirmation) {
   if (trust != nullptr && trust->chain().split()) {
     return fail(Code::equivocation,
-                "two trust bundles of one version are signed: nobody is let in until an operator"
-                " has found out why");
+                "two trust bundles were signed with the same version: nobody is let in until an "
+                "operator has found out why");
   }
   QUORATE_TRY(Policy policy, load_policy(config, source, trust));
   QUORATE_TRY(attestation::ProviderKeys tokens, attestation::ProviderKeys::of(policy));

@@ -57,7 +57,7 @@ const DefaultRow* find_default(std::string_view key) {
 std::string_view rule_broken_by(const DefaultRow& row, std::string_view value) {
   if (row.key == "name" && !wire::is_person_name(value)) return wire::person_name_rule;
   if (!row.purpose.empty() && !encoding::is_name(value))
-    return "a name: 1 to 63 of a-z, 0-9 and -, beginning with no -";
+    return "a name: 1 to 63 of a-z, 0-9 and -, not beginning with -";
   if (value.empty() || value.size() > longest_default || !utf8::is_printable(value))
     return "1 to 4096 printable characters";
   if (std::holds_alternative<DefaultList>(row.member) && value.find_first_of(", ") != value.npos)

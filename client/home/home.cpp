@@ -38,7 +38,8 @@ Result<Path> key(const std::optional<Path>& option, const Path& usual, std::stri
               "there is no key to " + std::string(purpose) + " at " + display(usual) +
                   "; make one with `ssh-keygen -t ed25519 -f " + display(usual) +
                   "`, or name yours with " + std::string(option_name) +
-                  ", or for good with `quorate defaults " + std::string(default_name) + "=FILE`");
+                  ", or set a default with `quorate defaults " + std::string(default_name) +
+                  "=FILE`");
 }
 
 Result<Defaults> defaults_unless(const std::optional<Path>& option, const Home& home) {
@@ -114,7 +115,7 @@ Result<Home> Home::locate(const std::optional<Path>& option, const Environment& 
 
 Result<Path> Home::requester_key(const std::optional<Path>& option) const {
   QUORATE_TRY(const Defaults set, defaults_unless(option, *this));
-  return key(option, set.key.value_or(folder_ / "requester"), "ask with", "--key", "key");
+  return key(option, set.key.value_or(folder_ / "requester"), "sign requests with", "--key", "key");
 }
 
 Result<Path> Home::approver_key(const std::optional<Path>& option) const {
@@ -141,9 +142,9 @@ Result<ed25519::SigningKey> load_identity(const Path& path) {
   const Status read = read_hex(file, path, content, size);
   ::close(file);
   if (is_open_to_others) {
-    return fail(Code::configuration,
-                display(path) + " may be read by others than you; `chmod 600 " + path.string() +
-                    "`, and think about who could have copied it");
+    return fail(Code::configuration, display(path) + " may be read by others; run `chmod 600 " +
+                                         path.string() +
+                                         "`, and think about who could have copied it");
   }
   if (!read) return Unexpected(read.error());
   return parse(path, content, size);

@@ -65,7 +65,8 @@ Result<ceremony::EpochRecord> decode(const Path& path, std::string_view name,
 Result<ceremony::EpochRecord> KnownRoots::find(std::string_view name) const {
   // Also what keeps `../../x` out of the path.
   if (!encoding::is_name(name)) {
-    return fail(Code::usage, "a root's name has 1 to 63 of a-z, 0-9 and -, and begins with no -");
+    return fail(Code::usage,
+                "a root's name has 1 to 63 of a-z, 0-9 and -, and must not begin with -");
   }
   const Path path = pin_path(folder_, name);
   std::error_code ignored;
@@ -116,7 +117,7 @@ Result<bool> KnownRoots::is_new_record(const ceremony::EpochRecord& record) cons
               "WARNING: the root " + record.root + " is not the one that this client trusts. Its " +
                   "key is " + to_hex(record.root_id()) + ", and the pinned one is " +
                   to_hex(pinned.root_id()) + ". Somebody may be deceiving you. If you know that " +
-                  "it was made anew, remove " + display(path));
+                  "it was recreated, remove " + display(path));
 }
 
 Status KnownRoots::write(const ceremony::EpochRecord& record) const {
@@ -213,7 +214,7 @@ Result<ceremony::SignedTranscript> KnownRoots::certificate(
   if (!transcript) return missing(": " + display(path) + " is damaged");
   const auto certified = ceremony::verify(*transcript);
   if (!certified || *certified != record) {
-    return missing(": " + display(path) + " is that of another root or epoch");
+    return missing(": " + display(path) + " belongs to another root or epoch");
   }
   return transcript;
 }

@@ -14,7 +14,7 @@ namespace v1 = wire::v1;
 namespace {
 
 Unexpected<Error> other_answer() {
-  return fail(Code::malformed, "it answered something else than it was asked");
+  return fail(Code::malformed, "its response does not match the request");
 }
 
 Status check_answer(const Result<v1::Answer>& answer, v1::Answer::BodyCase expected) {

@@ -88,7 +88,7 @@ Result<QuorumLink> parse_link(std::string_view text) {
     if (link && format(*link) == compact) return link;
   }
   return fail(Code::usage,
-              "the quorum's link is incomplete or damaged; copy all of the word that begins with "
+              "the quorum's link is incomplete or damaged; copy the whole string that begins with "
               "qr1-, which `quorate link` prints for an operator");
 }
 

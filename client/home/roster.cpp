@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t max_text_length = 255;
 
-constexpr std::string_view name_rule = "a name: 1 to 63 of a-z, 0-9 and -, beginning with no -";
+constexpr std::string_view name_rule = "a name: 1 to 63 of a-z, 0-9 and -, not beginning with -";
 
 Result<std::string> read_name(Section& section, std::string_view key) {
   return section.text(key, encoding::is_name, name_rule);
@@ -35,7 +35,7 @@ Status check_unique(const Section& section, const Roster& roster, const RosterNo
   const auto is_taken = [&](auto&& same) { return std::ranges::any_of(roster.nodes, same); };
   if (is_taken([&](const RosterNode& other) { return other.name == node.name; })) {
     return section.expected("name",
-                            "a name that no other node has; " + node.name + " stands above");
+                            "a name that no other node has; " + node.name + " is already listed");
   }
   if (is_taken([&](const RosterNode& other) { return other.address == node.address; })) {
     return section.expected("address", "an address that no other node has");
@@ -47,7 +47,7 @@ Status check_unique(const Section& section, const Roster& roster, const RosterNo
   if (uses(node.identity)) return section.expected("identity", "a key that no other node has");
   if (uses(node.cosigner)) return section.expected("cosigner", "a key that no other node has");
   if (node.identity == node.cosigner) {
-    return section.expected("cosigner", "another key than the node's identity");
+    return section.expected("cosigner", "a key other than the node's identity");
   }
   return Done{};
 }

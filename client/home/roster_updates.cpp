@@ -249,7 +249,8 @@ Result<Learned> parse_learned(std::string_view text) {
   QUORATE_TRY(std::vector<settings::Section> nodes, top.sections("node", 2 * roster_nodes_limit));
   for (settings::Section& section : nodes) {
     QUORATE_TRY(Learned::Entry entry, read_learned_entry(section));
-    if (out.find(entry.node.identity) != nullptr) return section.wrong("this node stands above");
+    if (out.find(entry.node.identity) != nullptr)
+      return section.wrong("this node is already listed");
     out.entries.push_back(std::move(entry));
   }
   QUORATE_TRY(std::vector<settings::Section> removed, top.sections("removed"));

@@ -248,7 +248,7 @@ Status TrustStore::begin(const statement::Hash& first) {
 
 Result<TrustStore::Taken> TrustStore::take_bundle(const Envelope& envelope) {
   if (!chain_) {
-    return fail(Code::configuration, "this client follows no chain of trust bundles yet");
+    return fail(Code::configuration, "this client does not follow a chain of trust bundles yet");
   }
   TrustChain next = *chain_;  // the disk first: what was taken is never forgotten
   const auto outcome = next.take(envelope);

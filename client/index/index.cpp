@@ -133,7 +133,8 @@ class Index::Builder {
       for (const audit::Hash& hash : {people->before, people->now}) texts.find(hash);
     }
     revocation::RecordTerms terms = revocation::terms_of(record, std::cref(texts));
-    if (terms.all.size() > max_terms) return fail(Code::too_large, "a record has too many terms");
+    if (terms.all.size() > max_terms)
+      return fail(Code::too_large, "a record has too many search terms");
     // The first record always matches the background query, so that a search learns of this ledger
     // even if no other record matches.
     if (number == 0) terms.all.push_back({Field::background});
@@ -344,7 +345,7 @@ Status Index::read_bucket(const IndexFile& file, std::uint32_t tag,
   }));
   crowded_rows_ += rows - std::min(rows, usual_rows);
   if (crowded_rows_ <= rows_per_record * (files_.back().head().end + 10'000)) return Done{};
-  return fail(Code::too_large, "its index is crowded");
+  return fail(Code::too_large, "its index has too many colliding entries");
 }
 
 Result<Numbers> Index::find(const revocation::Query& query) const {
@@ -373,7 +374,8 @@ Result<Bytes> Index::read_leaf(std::uint32_t number, audit::Texts& texts) const 
   const auto file = std::ranges::partition_point(
       files_, [&](const IndexFile& candidate) { return candidate.head().end <= number; });
   const auto changed = [&] {
-    return fail(Code::malformed, "record " + std::to_string(number) + " is not as it was pulled");
+    return fail(Code::malformed,
+                "record " + std::to_string(number) + " has changed since it was pulled");
   };
   if (file == files_.end()) return changed();
   const std::uint32_t tag = tag_of_record(number);

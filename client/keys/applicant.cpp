@@ -53,8 +53,8 @@ Status check_losses(const DeclaredFields& fields, const CertificateOptions& opti
   const bool is_issuing = !options.scope.empty();
   if (fields.is_ca && !is_issuing && !options.usages)
     return fail(Code::usage,
-                "the CSR is a CA's (CA:TRUE): --issuing --scope DOMAINS certifies a CA, and "
-                "--usage server or --usage client gives it a certificate that is none");
+                "the CSR is a CA's (CA:TRUE): use --issuing --scope DOMAINS to certify a CA, or "
+                "--usage server or --usage client for a leaf certificate");
   for (const std::string& lost : fields.lost) {
     const bool is_usage = lost.starts_with("the usage ");
     const bool is_name = lost.starts_with("a name of ");
@@ -63,9 +63,9 @@ Status check_losses(const DeclaredFields& fields, const CertificateOptions& opti
       return fail(Code::usage,
                   prefix + "--usage server, client or both gives a certificate for TLS alone");
     if (is_name && !is_issuing && options.names.empty())
-      return fail(Code::usage, prefix + "--name lists the names that it is to get instead");
+      return fail(Code::usage, prefix + "--name lists the names to certify instead");
     if (!is_usage && !is_name && options.keeps_subject)
-      return fail(Code::usage, prefix + "--subject gives another subject than --keep-subject");
+      return fail(Code::usage, prefix + "use --subject instead of --keep-subject");
   }
   return Done{};
 }
@@ -78,7 +78,7 @@ Status take_csr(const Csr& csr, const CertificateOptions& options, Applicant& ou
     out.holder.subject = fields.subject;
     if (const Status form = check_form(fields.subject); !form)
       return fail(Code::usage, "the CSR's subject can't be kept (" + form.error().message +
-                                   "): --subject gives another");
+                                   "): set one with --subject");
   } else if (!out.has_exact_subject) {
     // The last is the most specific: DC=corp, CN=Users, CN=alice.
     for (const Attribute& attribute : fields.subject) {
@@ -286,7 +286,8 @@ Result<IssuingCa> succeeding_ca(Holder holder, X509* old, DeclaredFields& fields
   QUORATE_TRY(Constraints constraints, constraints_of(old));
   if (constraints.scope.empty())
     return fail(Code::usage,
-                "it is a CA without name constraints: ask anew, with --issuing and --scope");
+                "it is a CA without name constraints: request a new certificate with --issuing and "
+                "--scope");
   std::erase(fields.other_extensions, "nameConstraints");
   for (const Name& name : fields.names) fields.lost.push_back(text(name));
   const std::string client_usage = "the usage clientAuth";
@@ -353,14 +354,14 @@ Result<Leaf> make_leaf(Applicant& applicant, const Validity& validity, const Sco
     Result<Name> host = typed_name(common_name);
     if (!host)
       return fail(Code::usage, host.error().message +
-                                   "; that is the common name, taken for a server's host: --name "
-                                   "gives a host, and --usage client asks for a client");
+                                   "; the common name was used as the server's host name: set one "
+                                   "with --name, or use --usage client for a client certificate");
     leaf.names.push_back(*std::move(host));
   }
   if (!has_server(leaf.usages) && common_name.empty() && !has(NameType::uri) && !has(NameType::upn))
     return fail(Code::usage,
-                "it names nobody: --common-name, --uri or --upn says who a client is, and --name "
-                "without --usage client gives a server's host");
+                "it names nobody: identify a client with --common-name, --uri or --upn, or a "
+                "server with --name and without --usage client");
   if (!applicant.has_exact_subject)
     set_common_name(leaf.holder.subject, fitted_common_name(applicant, leaf));
   return leaf;
@@ -385,11 +386,12 @@ Result<Scope> typed_scope(const std::vector<std::string>& typed) {
   for (const std::string& argument : typed) {
     QUORATE_TRY(const std::string plain, plain_form(argument));
     if (plain == "any" && typed.size() == 1) return scope;
-    if (plain == "any") return mistyped(argument, "is no scope at all, and stands alone");
+    if (plain == "any")
+      return mistyped(argument, "allows every name, and can't be combined with other scopes");
     if (plain.starts_with("*.") || plain.starts_with('.'))
-      return mistyped(argument, "is no scope: write " +
+      return mistyped(argument, "is not a scope: write " +
                                     printable(plain.substr(plain.find('.') + 1)) +
-                                    ", which holds that host and all below it");
+                                    ", which covers that host and all below it");
     const Result<Base> base = parse_base(plain);
     if (!base) return fail(Code::usage, base.error().message);
     if (std::ranges::count(scope, *base) == 0) scope.push_back(*base);
@@ -423,7 +425,7 @@ Result<Bytes> typed_subject(std::string_view typed) {
       return mistyped(value, "is not a country: C has two capitals, as in C=DE");
     if (X509_NAME_add_entry_by_NID(name.get(), type, MBSTRING_UTF8, bytes_of(value).data(),
                                    static_cast<int>(value.size()), -1, 0) != 1)
-      return mistyped(value, std::string("does not fit ") + OBJ_nid2sn(type) +
+      return mistyped(value, std::string("is not a valid ") + OBJ_nid2sn(type) +
                                  ": write 1 to 64 characters, in UTF-8");
   }
   return encoded<i2d_X509_NAME>(name.get());
@@ -435,7 +437,7 @@ Result<Successor> successor_of(ByteView certificate, const Validity& validity,
   Result<DeclaredFields> fields = read_fields(certificate);
   if (!fields) return fail(Code::usage, fields.error().message);
   const auto old = decoded<X509, d2i_X509, X509_free>(certificate);
-  if (!old) return fail(Code::usage, "it is no certificate");
+  if (!old) return fail(Code::usage, "it is not a certificate");
   const Result<ssh::PublicKey> key = key_in(X509_get_X509_PUBKEY(old.get()));
   if (!key) return fail(Code::usage, key.error().message);
 

@@ -176,7 +176,7 @@ Result<Chain> ordered_chain(std::vector<Bytes> certificates,
   }
   if (left.empty()) return chain;
   return fail(Code::usage, "the certificate of " + name_on(left.front()) +
-                               " is no part of the chain of " +
+                               " is not part of the chain of " +
                                name_on(chain.certificates.front()) +
                                ": give that CA's certificate and those above it, one for each CA");
 }
@@ -233,7 +233,7 @@ Result<Bytes> pkcs7_of(const std::vector<Bytes>& certificates) {
       all ? PKCS7_sign(nullptr, nullptr, all.get(), nullptr, PKCS7_PARTIAL | PKCS7_DETACHED)
           : nullptr);
   if (!file || PKCS7_set_detached(file.get(), 1) != 1)
-    return fail(Code::tool_failed, "this machine's OpenSSL writes no PKCS#7");
+    return fail(Code::tool_failed, "this machine's OpenSSL can't write PKCS#7");
   return encoded<i2d_PKCS7>(file.get());
 }
 
@@ -263,7 +263,7 @@ Result<Bytes> pkcs12_of(const std::vector<Bytes>& certificates, const NewKey& ke
                                     NID_aes_256_cbc, NID_aes_256_cbc, iterations, no_mac_yet, 0)
                     : nullptr);
   if (!file || PKCS12_set_mac(file.get(), password, -1, nullptr, 0, iterations, EVP_sha256()) != 1)
-    return fail(Code::tool_failed, "this machine's OpenSSL writes no PKCS#12");
+    return fail(Code::tool_failed, "this machine's OpenSSL can't write PKCS#12");
   return encoded<i2d_PKCS12>(file.get());
 }
 
@@ -325,8 +325,8 @@ Result<NewKey> make_key(std::string_view type) {
   if (!key || !text ||
       PEM_write_bio_PrivateKey(text.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr) != 1 ||
       BIO_read_ex(text.get(), pem.writable().data(), pem.size(), &size) != 1)
-    return fail(Code::tool_failed,
-                "this machine's OpenSSL makes no key of the type " + std::string(recipe->name));
+    return fail(Code::tool_failed, "this machine's OpenSSL can't generate a key of the type " +
+                                       std::string(recipe->name));
   pem.shorten(size);
   QUORATE_TRY(ssh::PublicKey public_key, key_of(encoded<i2d_PUBKEY>(key.get())));
   return NewKey{std::move(public_key), std::move(pem)};

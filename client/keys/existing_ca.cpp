@@ -29,8 +29,8 @@ Result<std::vector<Bytes>> some_documents(std::string_view label, ByteView file)
 Result<Bytes> only_document(std::string_view label, ByteView file) {
   QUORATE_TRY(const std::vector<Bytes> all, some_documents(label, file));
   if (all.size() == 1) return all.front();
-  return fail(Code::usage, "it holds " + std::to_string(all.size()) + " times " +
-                               std::string(label) + ": give a file with this CA's alone");
+  return fail(Code::usage, "it holds " + std::to_string(all.size()) + " blocks of the type " +
+                               std::string(label) + ": give a file with only the one for this CA");
 }
 
 Scope common_scope(const Scope& scope, const Scope& other) {
@@ -87,7 +87,7 @@ Status check_is_whole(X509_CRL* crl) {
   return fail(Code::usage,
               "with its extension " +
                   object_name(X509_EXTENSION_get_object(X509_CRL_get_ext(crl, at))) +
-                  " it may hold only a part of the revocations: have the CA make a CRL without");
+                  " it may hold only a part of the revocations: have the CA make a CRL without it");
 }
 
 Status check_is_current(X509_CRL* crl, std::uint64_t now_s) {
@@ -103,8 +103,8 @@ Status check_is_current(X509_CRL* crl, std::uint64_t now_s) {
   if (number && ASN1_INTEGER_get_uint64(&value, number.get()) == 1 && value >> 32 < now_s)
     return Done{};
   return fail(Code::usage,
-              "its crlNumber is not below the quorum's (unix time times 2^32), whose CRLs would "
-              "pass for older ones: make a new root");
+              "its crlNumber is not below the quorum's (unix time times 2^32), so the quorum's "
+              "CRLs would look older: make a new root");
 }
 
 }  // namespace
@@ -168,7 +168,8 @@ Result<std::vector<Serial>> read_old_crl(ByteView file, const Issuer& issuer, st
     const ASN1_INTEGER* const number = X509_REVOKED_get0_serialNumber(entry);
     const std::string which = "its entry " + std::to_string(i + 1);
     if (X509_REVOKED_get_ext_by_critical(entry, 1, -1) >= 0)
-      return fail(Code::usage, which + " has a critical extension: have the CA make a CRL without");
+      return fail(Code::usage,
+                  which + " has a critical extension: have the CA make a CRL without it");
     Serial serial = content_of(number);
     if (ASN1_STRING_type(number) != V_ASN1_INTEGER || serial.size() > serial_limit)
       return fail(

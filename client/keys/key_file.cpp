@@ -107,7 +107,8 @@ bool may_be_key_file(const struct stat& about) {
 Result<std::uint64_t> overwrite(const std::filesystem::path& path) {
   struct stat about{};
   if (::lstat(path.c_str(), &about) != 0) return fail(Code::io, errno_text());
-  if (!may_be_key_file(about)) return fail(Code::io, "it is no regular file of a key's size");
+  if (!may_be_key_file(about))
+    return fail(Code::io, "it is not a regular file, or is too large for a key");
   constexpr int flags = O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY;
   OpenFile file(::open(path.c_str(), flags));
   if (file.number() < 0 && errno == EACCES &&

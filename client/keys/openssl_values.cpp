@@ -22,7 +22,7 @@ Result<Scope> bases_in(const STACK_OF(GENERAL_SUBTREE) * subtrees) {
     if (!name)
       return fail(Code::usage,
                   "it constrains other names than hosts, mailboxes and addresses, which a scope "
-                  "can't: make a new root");
+                  "can't express: make a new root");
     bases.push_back({name->type, name->value});
   }
   return bases;
@@ -76,7 +76,8 @@ Result<Constraints> constraints_of(const X509* certificate) {
     return fail(Code::usage, "its name constraints exclude " + text(excluded) +
                                  ", and a scope can only permit: make a new root");
   if (std::ranges::count(out.scope, NameType::host, &Base::type) == 0)
-    return fail(Code::usage, "its name constraints name no host, as a scope must: make a new root");
+    return fail(Code::usage,
+                "its name constraints name no host, and a scope needs one: make a new root");
   return out;
 }
 

@@ -59,7 +59,7 @@ Result<Wiped> prompt_passphrase(const std::string& prompt) {
   silent.c_iflag |= ICRNL;
   silent.c_cc[VEOL] = before.c_cc[VINTR];
   if (::tcsetattr(terminal.number(), TCSAFLUSH, &silent) != 0) {
-    return fail(Code::usage, "the terminal's echo stays on: use --passphrase-file FILE");
+    return fail(Code::usage, "can't turn off the terminal's echo: use --passphrase-file FILE");
   }
   Wiped line(2 * passphrase_limit);
   const ssize_t bytes_read = write_whole(terminal.number(), bytes_of(prompt))

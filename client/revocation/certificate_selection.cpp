@@ -51,7 +51,7 @@ class Certificates::Selection {
     }
     if (read_.accesses_.size() == max_accesses)
       out_.found.gaps.push_back(
-          {.why = "too many access statements are valid: repeat this when some have ended"});
+          {.why = "too many access statements are valid: try again when some have expired"});
     describe_named();
     find_gaps();
     out_.remarks.of_unknown_roots = read_.of_unknown_roots_.size();

@@ -187,8 +187,9 @@ Result<Listing> Inventory::finish(const IsRevoked& is_revoked) {
     listing.gaps.push_back({root,
                             0,
                             {},
-                            "the names and ends of " + std::to_string(count) + " certificates of " +
-                                root + " that may still be valid were erased from the ledgers"});
+                            "the names and expiry dates of " + std::to_string(count) +
+                                " certificates of " + root +
+                                " that may still be valid were erased from the ledgers"});
   }
   for (const auto& [root_id, ledgers] : unknown_roots_) {
     if (ledgers.size() > 1) listing.gaps.push_back(unknown_root_gap(root_id));

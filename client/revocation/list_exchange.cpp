@@ -100,7 +100,7 @@ Result<bool> ListExchange::take(SignedList list, const Node* from) {
   for (const statement::BatchName& name : names) {
     if (find_batch(name.hash, from)) continue;
     warn_once("the revocation list " + std::to_string(list.contents.number) +
-              " is passed over: nobody has its batch " + to_hex(name.hash));
+              " is ignored: nobody has its batch " + to_hex(name.hash));
     passed_over_[list.root_id] = std::max(passed_over_[list.root_id], list.contents.number);
     return false;
   }
@@ -149,7 +149,7 @@ Status ListExchange::fetch_indexes(const statement::RootId& root_id, std::vector
       if (!lists_.has(root_id, document)) {
         Result<SignedList> list = lists_.verify(*answers[i]->envelope);
         if (list && list->root_id != root_id)
-          list = fail(Code::signature_invalid, "it is of another root");
+          list = fail(Code::signature_invalid, "it belongs to another root");
         if (!list) {
           warn_once(sources[i].name +
                     " has a revocation list that is not valid: " + list.error().message);

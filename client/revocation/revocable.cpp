@@ -68,8 +68,8 @@ Result<Reading> read_fingerprint(std::string_view word) {
   }
   if (in_lower_case(digits) == digits) {
     return misread(word,
-                   "has no capital letters, and a fingerprint without them is another one: copy "
-                   "it as `ssh-keygen -l` shows it");
+                   "has no capital letters, but fingerprints are case-sensitive: copy it as "
+                   "`ssh-keygen -l` shows it");
   }
   return Reading{{RevocationType::key, value}};
 }
@@ -147,8 +147,8 @@ Result<Reading> read_serial(std::string_view text, const RootIds& roots, Reading
   const std::optional<std::string> digits = decimal(text.substr(colon + 1));
   if (!digits) {
     return misread(text,
-                   "has no serial behind the colon: `ssh-keygen -L` shows it, as a decimal "
-                   "number; in hex it begins with 0x");
+                   "has no serial after the colon: `ssh-keygen -L` shows it, as a decimal number; "
+                   "in hex it begins with 0x");
   }
   const std::string value = id + ":" + *digits;
   const auto serial = statement::parse_serial(value);
@@ -169,7 +169,8 @@ bool looks_like_serial(std::string_view text, const RootIds& roots) {
 
 Result<Reading> read_person(std::string_view text) {
   if (text.empty() || !is_printable(text) || text.size() > max_name_size) {
-    return misread(text, "is nobody's name: those are printable ASCII, of 320 characters at most");
+    return misread(text,
+                   "is not a valid name: names are printable ASCII, of 320 characters at most");
   }
   return Reading{{RevocationType::person, std::string(text)}};
 }
@@ -177,8 +178,8 @@ Result<Reading> read_person(std::string_view text) {
 Result<Reading> read_acme_account(std::string_view text) {
   if (!acme::account_of_thumb(text.substr(acme::requester_prefix.size()))) {
     return misread(text,
-                   "is no ACME account: 43 characters follow ACME:, as `quorate audit trace` and "
-                   "`quorate acme account` show them");
+                   "is not an ACME account: 43 characters follow ACME:, as `quorate audit trace` "
+                   "and `quorate acme account` show them");
   }
   return Reading{.what = {RevocationType::person, std::string(text)}, .form = Form::name};
 }
@@ -231,8 +232,8 @@ std::string doubt_of(std::string_view text, const RootIds& roots) {
   if (colon != std::string_view::npos) {
     const std::string_view before = text.substr(0, colon);
     if (is_hash(before) || roots.contains(before)) {
-      return "names a root, and no serial behind it: `ssh-keygen -L` shows that, as a decimal "
-             "number; in hex it begins with 0x";
+      return "names a root, but no serial: `ssh-keygen -L` shows that, as a decimal number; in hex "
+             "it begins with 0x";
     }
     if (whole_number(decimal(text.substr(colon + 1)).value_or(""))) {
       return "looks like ROOT:SERIAL, and no root that signs certificates is called " +
@@ -250,8 +251,7 @@ std::string doubt_of(std::string_view text, const RootIds& roots) {
            "--json` shows them all. If it is a certificate's serial, write ROOT:SERIAL";
   }
   if (encoding::is_name(text)) return {};
-  return "is no name that a policy has, nor an address, a "
-         "fingerprint, or a file that is there";
+  return "is not a valid person's name, an address, a fingerprint, or an existing file";
 }
 
 }  // namespace
@@ -268,9 +268,8 @@ Result<Reading> read_public_text(std::string_view text, const RootIds& roots) {
     const auto root_id = certificate->ca.ed25519_point();
     if (!root_id || certificate->serial == 0 || !is_known(roots, *root_id)) {
       return fail(Code::usage,
-                  "this is a certificate of no root that this client knows, and the list for sshd "
-                  "could not name it: name its key instead, by the SHA256:... that `ssh-keygen -l` "
-                  "shows");
+                  "no root that this client knows signed this certificate, so the KRL can't list "
+                  "it: name its key instead, by the SHA256:... that `ssh-keygen -l` shows");
     }
     Reading read{{RevocationType::serial, serial_value(*root_id, certificate->serial)},
                  certificate->fields.valid_before};
@@ -284,7 +283,7 @@ Result<Reading> read_public_text(std::string_view text, const RootIds& roots) {
 
 Result<Reading> read_revocable(std::string_view typed, const RootIds& roots) {
   const std::string_view text = trimmed(typed);
-  if (text.empty()) return misread(typed, "names nobody and nothing");
+  if (text.empty()) return misread(typed, "is empty");
   if (text.starts_with("person:")) return read_person(text.substr(text.find(':') + 1));
   if (text.starts_with(acme::requester_prefix)) return read_acme_account(text);
   if (text.starts_with("request:")) {
@@ -322,8 +321,8 @@ Result<Reading> read_revocable(std::string_view typed, const RootIds& roots) {
     return misread(text, number);
   if (looks_like_serial(text, roots)) return read_serial(text, roots, Source::typed);
   if (is_number(text)) {
-    return misread(text, "could be anything: write ROOT:SERIAL for a certificate, or person:" +
-                             std::string(text));
+    return misread(
+        text, "is ambiguous: write ROOT:SERIAL for a certificate, or person:" + std::string(text));
   }
   QUORATE_TRY(Reading person, read_person(text));
   person.doubt = doubt_of(text, roots);

@@ -131,10 +131,9 @@ Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X50
   if (root == roots.end()) return std::nullopt;
   const std::optional<ShownSerial> parsed = read_shown_serial(text);
   if (!parsed || (is_entry && parsed->as_hex.empty())) {
-    return fail(Code::usage,
-                typed +
-                    " names a root, and no serial behind it: `openssl x509 -noout -serial` shows "
-                    "that. If this is a person's name, put person: in front");
+    return fail(Code::usage, typed +
+                                 " names a root, but no serial: `openssl x509 -noout -serial` "
+                                 "shows that. If this is a person's name, put person: in front");
   }
   const x509::Serial& serial = parsed->as_hex.empty() ? parsed->as_decimal : parsed->as_hex;
   if (serial == root->own_serial) return refuse_roots_own();
@@ -144,7 +143,8 @@ Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X50
   if (is_entry || (!root->is_imported && serial.size() == derived_size)) return read;
   if (parsed->as_decimal != serial) read.as_decimal = parsed->as_decimal;
   if (!root->is_imported) {
-    read.doubt = typed + " is no certificate of " + root->name + ": its serials have 32 hex digits";
+    read.doubt =
+        typed + " is not a certificate of " + root->name + ": its serials have 32 hex digits";
     if (read.as_decimal.size() != derived_size) return fail(Code::usage, read.doubt);
   } else if (!read.as_decimal.empty() && serial.size() > longest_without_letters) {
     read.doubt = typed + " looks like a decimal number, which no ledger confirms: write " +

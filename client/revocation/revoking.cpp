@@ -287,7 +287,8 @@ class Revoking {
           exchange_.lists().count() > known && !QUORATE_PLANTED(fork_unmerged);
       if (!has_other_lists || out_.failure) break;
       if (merges == max_merges) {
-        note_failure({Code::busy, "other lists were signed again and again while this one was"});
+        note_failure(
+            {Code::busy, "other revocation lists kept being signed at the same time as this one"});
         break;
       }
     }

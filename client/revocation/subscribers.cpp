@@ -77,7 +77,7 @@ Result<std::vector<Bytes>> decode_waiting(std::string_view answer) {
   }
   std::vector<Bytes> requests;
   for (const nlohmann::json& text : list) {
-    if (!text.is_string()) return fail(Code::malformed, "one of its requests is not a text");
+    if (!text.is_string()) return fail(Code::malformed, "one of its requests is not a string");
     Result<Bytes> request = from_base64url(text.get_ref<const std::string&>());
     if (!request) return fail(Code::malformed, "one of its requests is not base64url");
     requests.push_back(*std::move(request));

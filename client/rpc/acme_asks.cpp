@@ -26,7 +26,7 @@ AcmeAnswer acme_answer(const wire::v1::Ask& call, const wire::v1::Answer& answer
     return StampGiven{wire::copied(stamped.stamp()), stamped.methods(), stamped.views()};
   }
   if (!call.has_look() || !answer.has_sighting())
-    return Error{Code::malformed, "it answered something else than it was asked"};
+    return Error{Code::malformed, "its response does not match the request"};
   Result<encoding::Signed> result = wire::decode(answer.sighting());
   if (!result) return std::move(result).error();
   return *std::move(result);
@@ -122,7 +122,7 @@ class AcmeCalls::PerNode {
     if (answer.has_refused()) return fail_all(refusal(answer.refused()));
     const auto& features = answer.description().features();
     has_feature_ = std::count(features.begin(), features.end(), encoding::acme_feature) > 0;
-    if (!has_feature_) return fail_all({Code::unknown_kind, "its release knows no ACME"});
+    if (!has_feature_) return fail_all({Code::unknown_kind, "its release does not support ACME"});
     for (auto& [user, open] : open_) send(user, open);
   }
 

@@ -17,7 +17,7 @@ Result<std::vector<audit::Hash>> decode_hashes(
   std::vector<audit::Hash> hashes;
   for (const std::string& field : fields) {
     QUORATE_TRY(hashes.emplace_back(),
-                wire::read_array<32>(field, "a hash of a consistency proof has not 32 bytes"));
+                wire::read_array<32>(field, "a hash of a consistency proof is not 32 bytes long"));
   }
   return hashes;
 }
@@ -29,7 +29,7 @@ Result<signing::Fresh> decode_fresh(const ceremony::EpochRecord& record,
   if (!is_asked_for) return fail(Code::malformed, "it sent commitments of another root or epoch");
   signing::Fresh fresh;
   QUORATE_TRY(fresh.boot,
-              wire::read_array<16>(message.boot(), "the boot id it sent has not 16 bytes"));
+              wire::read_array<16>(message.boot(), "the boot id it sent is not 16 bytes long"));
   QUORATE_TRY(fresh.pairs, wire::still_encoded(message.pairs()));
   return fresh;
 }
@@ -71,7 +71,7 @@ Result<signing::Event> decode_signing(const ceremony::EpochRecord& record, frost
   }
   if (answer.has_partial()) return decode_partial(record, node, answer.partial());
   if (answer.has_refused()) return decode_refusal(record, node, answer.refused());
-  return fail(Code::malformed, "it answered something else than it was asked");
+  return fail(Code::malformed, "its response does not match the request");
 }
 
 Result<ceremony::Event> decode_ceremony(frost::Identifier member, const Answer& answer) {
@@ -212,7 +212,7 @@ Result<audit::Page> decode_history(const Answer& answer) {
   for (const std::string& leaf : history.leaves()) page.leaves.add(wire::view(leaf));
   for (const wire::v1::Text& text : history.texts()) {
     QUORATE_TRY(const ledger::Salt salt,
-                wire::read_array<16>(text.salt(), "the salt of a text has not 16 bytes"));
+                wire::read_array<16>(text.salt(), "the salt of a text is not 16 bytes long"));
     page.texts.add({salt, wire::view(text.text())});
   }
   return page;
@@ -253,7 +253,7 @@ wire::v1::Ask ceremony_call(const ceremony::Call& call) {
 Status expect_body(const Answer& answer, Answer::BodyCase body) {
   if (answer.has_refused()) return Unexpected<Error>(refusal(answer.refused()));
   if (answer.body_case() == body) return Done{};
-  return fail(Code::malformed, "it answered something else than it was asked");
+  return fail(Code::malformed, "its response does not match the request");
 }
 
 Error refusal(const wire::v1::Refused& refused) {

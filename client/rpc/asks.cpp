@@ -99,7 +99,8 @@ std::vector<NodeInbox> query_inboxes(NodeConnections& quorum,
   std::vector<Question> questions;
   std::vector<std::size_t> indexes;
   for (const auto& [node, description] : described) {
-    out.push_back({node, fail(Code::unknown_kind, "its release keeps no requests for approvers")});
+    out.push_back(
+        {node, fail(Code::unknown_kind, "its release does not store requests for approvers")});
     Link* const link = quorum.find(node.identity);
     if (!description) {
       out.back().pending_requests = Unexpected<Error>(description.error());
@@ -130,7 +131,7 @@ std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescr
     } else if (!description->details || !description->details->caller.is_guest()) {
       continue;  // a release without details describes itself to its own clients only
     } else if (link == nullptr || !description->features.contains(encoding::guests_feature)) {
-      out.back().lasts_s = fail(Code::unknown_kind, "its release takes no guests");
+      out.back().lasts_s = fail(Code::unknown_kind, "its release does not support guests");
     } else {
       questions.push_back({link, call});
       indexes.push_back(out.size() - 1);

@@ -161,7 +161,7 @@ void Connection::on_answer(wire::v1::Answer answer_of_node) {
     stream_->close({code_of_number(refused.code()).value_or(Code::malformed),
                     "the node closes the connection: " + printable(refused.reason())});
   } else if (id > last_id_) {
-    stream_->close({Code::malformed, "the node answered what was not asked"});
+    stream_->close({Code::malformed, "the node sent a response that matches no request"});
   } else {
     // Answered twice, or too late: nobody waits any more.
     answer(id, std::move(answer_of_node));

@@ -29,7 +29,7 @@ Result<Description> description_of(const wire::v1::Answer& answer, const home::R
 constexpr int max_profiles = 64;
 
 Error malformed(const std::string& detail) {
-  return {Code::malformed, "of access statements it says " + detail};
+  return {Code::malformed, "its description of access statements has " + detail};
 }
 
 // The whole text is hashed, and few of its fields are looked at: those of later versions may be
@@ -46,7 +46,7 @@ Result<AccessProfile> read_profile(const wire::v1::AccessProfile& message) {
   const auto max_life = access.find("max_life");
   if (subject == access.end() || !subject->is_string() || max_life == access.end() ||
       !max_life->is_number_unsigned()) {
-    return Unexpected(malformed("a profile without a subject or a longest life"));
+    return Unexpected(malformed("a profile without a subject or a maximum lifetime"));
   }
   AccessProfile out{message.root(), name->get<std::string>(), to_hex(ledger::profile_hash(text)),
                     subject->get<std::string>(), max_life->get<std::uint64_t>()};
@@ -84,7 +84,7 @@ Result<Description> decode(const wire::v1::Description& message, const home::Ros
 Result<Description> decode_to_show(const wire::v1::Description& message,
                                    const home::RosterNode& node) {
   if (!std::ranges::equal(wire::view(message.identity()), node.identity.bytes())) {
-    return fail(Code::not_pinned, "it names another identity key than its channel has");
+    return fail(Code::not_pinned, "it reports an identity key other than that of its connection");
   }
   Description out;
   out.name = printable(message.name());
@@ -93,7 +93,7 @@ Result<Description> decode_to_show(const wire::v1::Description& message,
   out.custody = printable(message.custody());
   out.custody_state = printable(message.custody_state());
   QUORATE_TRY(out.policies, wire::read_array<32>(message.policies(),
-                                                 "the hash of its policies has not 32 bytes"));
+                                                 "the hash of its policies is not 32 bytes long"));
   out.policy_trouble = printable(message.policy_trouble());
   out.checkpoint = message.checkpoint();
   out.rude = printable(message.rude());
@@ -101,7 +101,7 @@ Result<Description> decode_to_show(const wire::v1::Description& message,
     QUORATE_TRY(out.access, decode(message.access()));
   }
   if (message.roots_size() > max_roots) {
-    return fail(Code::malformed, "it describes more roots than any node has");
+    return fail(Code::malformed, "it describes more roots than a node can have");
   }
   for (const wire::v1::Root& root : message.roots()) {
     Bytes bytes = wire::copied(root.record());
@@ -116,7 +116,7 @@ Result<Description> decode_to_show(const wire::v1::Description& message,
     QUORATE_TRY(out.details, wire::decode(message.details()));
   }
   if (static_cast<std::size_t>(message.cards_size()) > home::roster_nodes_limit)
-    return fail(Code::malformed, "it passes on more cards than a quorum has nodes");
+    return fail(Code::malformed, "it sent more cards than a quorum can have nodes");
   QUORATE_TRY(out.cards, wire::decode(message.cards()));
   out.refresh_every_s = message.refresh_every_s();
   for (const wire::v1::Waiting& waiting : message.waiting()) {
@@ -179,15 +179,15 @@ Result<AccessConstraints> decode(const wire::v1::AccessTerms& message) {
   out.list_number = message.list_number();
   out.bundle_version = message.bundle_version();
   if (!out.list.empty() && !encoding::is_name(out.list)) {
-    return Unexpected(malformed("a list with no name"));
+    return Unexpected(malformed("a list with an invalid name"));
   }
   const ByteView bundle = wire::view(message.bundle());
   if (bundle.size() != (out.bundle_version > 0 ? sizeof(encoding::Hash) : 0)) {
-    return Unexpected(malformed("a bundle with no hash"));
+    return Unexpected(malformed("a bundle with an invalid hash"));
   }
   out.bundle_sha256 = to_hex(bundle);
   if (message.profiles_size() > max_profiles) {
-    return Unexpected(malformed("more profiles than any node has"));
+    return Unexpected(malformed("more profiles than a node can have"));
   }
   for (const wire::v1::AccessProfile& profile : message.profiles()) {
     QUORATE_TRY(AccessProfile read, read_profile(profile));

@@ -33,7 +33,7 @@ class Leading {
       }
       if (link->protocol() == encoding::Protocol::v1 &&
           !ceremony::is_of_first_protocol(encode(leader_.proposal()))) {
-        absent_.emplace(member_id, "it is of an older release: upgrade it");
+        absent_.emplace(member_id, "it runs an older release: upgrade it");
         continue;
       }
       if (link->problem()) absent_.emplace(member_id, link->problem()->message);

@@ -60,7 +60,7 @@ void Coordinator::on(const CommitmentsArrived& event) {
   const Status stored = keep(event.node, *node, event.fresh);
   if (!stored || node->pairs.empty()) {
     exclude(event.node, SignerStatus::malformed,
-            stored ? "sent no commitments that were not used before" : stored.error().message);
+            stored ? "sent no unused commitments" : stored.error().message);
     return;
   }
   node->state = State::ready;
@@ -448,7 +448,7 @@ Result<Coordinator::Approval> Coordinator::check(Identifier node_id, const Node&
                                                  const PartialArrived& event,
                                                  const frost::Partial& partial) const {
   if (partial.signer != node_id) {
-    return fail(Code::malformed, "sent a partial signature in another's name");
+    return fail(Code::malformed, "sent a partial signature in another member's name");
   }
   if (event.brief && !node.is_brief_call)
     return fail(Code::malformed, "sent a brief answer, and was asked for a full one");

@@ -338,12 +338,13 @@ Status read_latencies(encoding::Reader& in, const signing::Task& task,
                       signing::Latencies& latencies) {
   const std::vector<ceremony::Member>& members = task.record.members.members;
   QUORATE_TRY(const std::uint16_t count, in.count(max_members, "latencies"));
-  if (count != members.size()) return fail(Code::malformed, "latencies of others than the members");
+  if (count != members.size())
+    return fail(Code::malformed, "latencies that do not match the members");
   for (const ceremony::Member& member : members) {
     QUORATE_TRY(const std::uint8_t is_silent, in.u8("silent"));
     QUORATE_TRY(const std::uint16_t answers, in.count(signing::remembered_answers, "latencies"));
     if (is_silent > 1 || (is_silent == 1 && answers == 0)) {
-      return fail(Code::malformed, "a silence that was not waited for");
+      return fail(Code::malformed, "an invalid silent flag, or a silent member without latencies");
     }
     for (std::uint16_t i = 0; i < answers; ++i) {
       QUORATE_TRY(const std::uint64_t latency_ms, in.u64("latency"));
@@ -406,7 +407,7 @@ Result<RecordedTask> decode_task(ByteView bytes) {
   QUORATE_TRY(task.hedge.min_ms, in.u64("hedge"));
   QUORATE_TRY(task.hedge.max_ms, in.u64("hedge"));
   if (task.hedge.min_ms > task.hedge.max_ms) {
-    return fail(Code::malformed, "a hedge with its bounds the wrong way round");
+    return fail(Code::malformed, "a hedge delay whose minimum exceeds its maximum");
   }
   QUORATE_CHECK(read_blamed(in, task));
   signing::Latencies latencies;

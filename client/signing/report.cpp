@@ -146,11 +146,12 @@ bool is_recorded(std::uint32_t code) { return code >= 100 && code < 400; }
 // client one thing and its auditors another.
 std::string difference(const ledger::Verdict& verdict, const ReportedRefusal& refusal) {
   if (is_recorded(refusal.code) && verdict.code != refusal.code) {
-    return "it said " + code_name(refusal.code) + " and wrote down " + code_name(verdict.code);
+    return "it responded with " + code_name(refusal.code) + " but recorded " +
+           code_name(verdict.code);
   }
   const bool has_reason = verdict.decision != ledger::Decision::approve;
   if (has_reason && verdict.reason != ledger::salted_hash(refusal.salt, bytes_of(refusal.reason))) {
-    return "the reason that it gave is not the one that it wrote down";
+    return "the reason that it gave is not the one that it recorded";
   }
   return {};
 }

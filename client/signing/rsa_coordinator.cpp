@@ -86,7 +86,8 @@ Status RsaCoordinator::take(Node& node, const PartialArrived& event) {
                                       task_.request_id};
   if (body.context != expected) return Done{};  // a late response to another request
   if (body.sender != event.node || body.document != document_ || body.proof)
-    return fail(Code::malformed, "sent something else than its partial signature of this document");
+    return fail(Code::malformed,
+                "sent something other than its partial signature of this document");
   if (!encoding::verifies(node.identity, body.label(), event.partial.body, event.partial.signature))
     return fail(Code::signature_invalid, "did not sign its partial signature");
   node.state = State::answered;

@@ -152,8 +152,8 @@ void check_node(const NodeStatus& node, Checks& out) {
   }
   if (!node.is_reachable) return;
   if (node.custody_state != "ready") {
-    out.push_back({Level::problem, "custody", name + " has no keys at hand: " + node.custody_state,
-                   read_log(name), owner});
+    out.push_back({Level::problem, "custody",
+                   name + " has no keys available: " + node.custody_state, read_log(name), owner});
   }
   if (!node.policy_trouble.empty()) {
     out.push_back({Level::problem, "policy_not_loaded",
@@ -414,7 +414,7 @@ void check_spare_nodes(const StatusReport& report, Checks& out) {
       (root.survives() < 0 ? down : sound).push_back(root.record.root);
     }
   }
-  const std::string afterwards = "you, once the problems above are mended";
+  const std::string afterwards = "you, once the problems above are fixed";
   if (!down.empty()) {
     out.push_back({Level::problem, "root_cannot_sign",
                    "too few nodes are left to sign with " + roots_named(down), "quorate status",
@@ -532,7 +532,7 @@ void check_own_certificate(const Facts& facts, Checks& out) {
   const OwnCertificate& own = *facts.certificate;
   const bool has_ended = own.ends_s <= facts.now_s;
   const std::string message = "the SSH certificate " + own.path +
-                              (has_ended ? " ended on " : " ends on ") +
+                              (has_ended ? " expired on " : " expires on ") +
                               ceremony::format_minute(own.ends_s);
   const std::uint64_t lifetime_s = own.ends_s - std::min(own.ends_s, own.begins_s);
   if (own.is_of_host && (has_ended || own.ends_s - facts.now_s <= lifetime_s / 4)) {

@@ -34,16 +34,15 @@ std::vector<wire::HealthFault> faults_seen(const rpc::Description& description,
   const std::uint64_t time_s = description.health.time_s;
   if (const std::string error = format_clock_error(time_s, agreed_s);
       time_s != 0 && !error.empty()) {
-    faults.insert(faults.begin(),
-                  {std::string(wire::clock_off), "",
-                   "its clock is " + error +
-                       " the others, so it takes requests for expired or not yet valid: check "
-                       "`timedatectl` on its machine",
-                   true});
+    faults.insert(faults.begin(), {std::string(wire::clock_off), "",
+                                   "its clock is " + error +
+                                       " the others, so it treats requests as expired or not yet "
+                                       "valid: check `timedatectl` on its machine",
+                                   true});
   }
   if (description.protocol < encoding::Protocol::v3) {
     faults.push_back({"older_release", "",
-                      "of an older release, which may sign for the revoked after a reshare, and "
+                      "of an older release, which may sign for revoked people after a reshare, and "
                       "does not report why it refuses: upgrade Quorate there"});
   }
   return faults;
@@ -92,7 +91,7 @@ std::string member_problem(const ceremony::EpochRecord& record,
     if (root.state != "active") return root.state;
     const std::string epoch = "epoch " + std::to_string(root.record.members.epoch);
     if (is_newer(record, root.record)) return "it is behind, in " + epoch;
-    if (root.record != record) return "it describes an " + epoch + " that too few vouch for";
+    if (root.record != record) return "it describes an " + epoch + " that too few nodes vouch for";
     return description.custody_state == "ready" ? "" : description.custody_state;
   }
   // A replica that has not read its database yet names no roots, and has lost none.
@@ -408,7 +407,7 @@ std::string stale_roster_reason(
           std::ranges::none_of(root.record.members.members, is_unlisted))
         continue;
       return "this home's roster seems out of date: " + node.name + " says that the root " +
-             root.record.root + " has members which it lacks";
+             root.record.root + " has members that the roster lacks";
     }
   }
   return {};

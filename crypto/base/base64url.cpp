@@ -25,7 +25,7 @@ Result<Bytes> from_base64url(std::string_view text) {
   bytes.resize(size);
   // libsodium accepts every byte above 0x7f as a digit, so re-encode and compare.
   if (!decoded || to_base64url(bytes) != text) {
-    return fail(Code::malformed, "not base64url in its one form without padding");
+    return fail(Code::malformed, "not base64url in canonical form without padding");
   }
   return bytes;
 }

@@ -21,7 +21,7 @@ Result<std::vector<Point>> Point::parse_all(std::span<const ByteView> encoded) {
   std::vector<Point> points(encoded.size(), Point());
   std::vector<vartime::Decoded> decoded(encoded.size());
   for (std::size_t i = 0; i < encoded.size(); ++i) {
-    if (encoded[i].size() != 32) return fail(Code::malformed, "a point has 32 bytes");
+    if (encoded[i].size() != 32) return fail(Code::malformed, "a point must have 32 bytes");
     std::copy(encoded[i].begin(), encoded[i].end(), points[i].bytes_.begin());
     decoded[i].encoding = points[i].bytes_;
   }

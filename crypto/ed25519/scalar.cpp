@@ -25,7 +25,7 @@ Scalar Scalar::reduce(const ByteArray<64>& wide) {
 }
 
 Result<Scalar> Scalar::parse(ByteView canonical) {
-  if (canonical.size() != 32) return fail(Code::malformed, "a scalar has 32 bytes");
+  if (canonical.size() != 32) return fail(Code::malformed, "a scalar must have 32 bytes");
   ByteArray<64> wide{};
   std::copy(canonical.begin(), canonical.end(), wide.begin());
   const Scalar reduced = reduce(wide);

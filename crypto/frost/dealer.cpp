@@ -26,7 +26,7 @@ Scalar proof_challenge(Identifier dealer, const Point& constant, const Point& co
 }  // namespace
 
 Result<Proof> Proof::parse(ByteView bytes) {
-  if (bytes.size() != 64) return fail(Code::malformed, "a proof has 64 bytes");
+  if (bytes.size() != 64) return fail(Code::malformed, "a proof must have 64 bytes");
   QUORATE_TRY(const Point commitment, Point::parse(bytes.first(32)));
   QUORATE_TRY(const Scalar response, Scalar::parse(bytes.subspan(32)));
   return Proof{commitment, response};

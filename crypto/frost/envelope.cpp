@@ -60,7 +60,7 @@ Result<SecretScalar> open(const Envelope& envelope, const ReceiveKey& key) {
   SecretBytes<32> opened;
   if (crypto_box_seal_open(opened.writable().data(), envelope.data(), envelope.size(),
                            key.public_key.data(), key.secret.expose().data()) != 0) {
-    return fail(Code::envelope_invalid, "the envelope does not open");
+    return fail(Code::envelope_invalid, "the envelope can't be decrypted");
   }
   Result<SecretScalar> share = SecretScalar::parse(opened.writable());
   if (!share)

@@ -63,7 +63,7 @@ Result<Commitments> next_commitments(Sharing sharing, const Commitments& base,
   }
   if (QUORATE_PLANTED(refresh_with_constant)) return commitments;
   if (commitments.front() != base.front() && !QUORATE_PLANTED(unchecked_dealt_constant)) {
-    return fail(Code::share_invalid, "these deals lead to another key");
+    return fail(Code::share_invalid, "these deals produce a different key");
   }
   return commitments;
 }
@@ -106,8 +106,8 @@ Status check_dealt_constant(const Commitments& base, Identifier dealer,
   if (QUORATE_PLANTED(unchecked_dealt_constant)) return Done{};
   const Result<Point> own = evaluate(base, dealer);
   if (own && !commitments.empty() && commitments.front() == *own) return Done{};
-  return fail(Code::share_invalid,
-              "what dealer " + std::to_string(dealer.number()) + " deals is not its share");
+  return fail(Code::share_invalid, "the secret that dealer " + std::to_string(dealer.number()) +
+                                       " deals is not its share");
 }
 
 Result<Outcome> combine(Sharing sharing, const Commitments& base,

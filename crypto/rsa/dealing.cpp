@@ -158,7 +158,7 @@ Status check_sharing(const Sharing& sharing) {
     return invalid_deal("the modulus has a small factor");
   const std::vector<Bytes>& keys = sharing.verification_keys;
   if (std::set(keys.begin(), keys.end()).size() != keys.size())
-    return invalid_deal("two members have one verification key");
+    return invalid_deal("two members have the same verification key");
   Integer product(sharing.base);
   for (const Bytes& key : keys) product = modulus.product(product, Integer(key));
   if (!modulus.is_unit(product))

@@ -60,7 +60,7 @@ Result<Share> open(ByteView envelope, const DealContext& context, std::uint16_t 
   ScratchBytes plain(envelope.size() - crypto_box_SEALBYTES);
   if (!shared || crypto_box_open_easy_afternm(plain.expose().data(), box.data(), box.size(),
                                               nonce.data(), shared->expose().data()) != 0)
-    return fail(Code::deal_invalid, "this member's sealed share does not open");
+    return fail(Code::deal_invalid, "this member's sealed share can't be decrypted");
   return Share{holder, SecretInteger(plain.expose())};
 }
 

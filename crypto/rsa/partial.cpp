@@ -163,7 +163,8 @@ Result<Bytes> combine(const Sharing& sharing, const Padded& message, const Parti
       partials.rbegin()->first > members)
     return fail(Code::wrong_participants, "a signature takes the partials of exactly t members");
   const auto invalid = [] {
-    return fail(Code::partial_invalid, "these partials give no signature");
+    return fail(Code::partial_invalid,
+                "these partial signatures do not combine into a valid signature");
   };
   const Modulus modulus{Integer(sharing.modulus)};
   const Integer delta = factorial(members);

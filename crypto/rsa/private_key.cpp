@@ -18,7 +18,7 @@ Unexpected<Error> unfit_key(const std::string& reason) {
 Status check_key_bits(std::size_t bits) {
   if (is_modulus_bits(bits)) return Done{};
   return fail(Code::key_not_allowed,
-              "an RSA root has 2048, 3072 or 4096 bits, not " + std::to_string(bits));
+              "an RSA root must have 2048, 3072 or 4096 bits, not " + std::to_string(bits));
 }
 
 SecretInteger secret_product(const SecretInteger& a, const SecretInteger& b) {
@@ -99,7 +99,7 @@ Result<PrivateKey> PrivateKey::from(const Numbers& numbers) {
   const Integer modulus(numbers.modulus);
   QUORATE_CHECK(check_key_bits(modulus.bits()));
   if (Integer(numbers.exponent) != Integer(public_exponent))
-    return unfit_key("has another public exponent than 65537, the only one that can be shared");
+    return unfit_key("has a public exponent other than 65537, the only one that can be shared");
   if (has_roca_fingerprint(modulus))
     return unfit_key("can be factored: it is from a generator with the ROCA flaw (CVE-2017-15361)");
   if (std::max(numbers.p.size(), numbers.q.size()) > numbers.modulus.size())

@@ -108,7 +108,7 @@ std::size_t sub_share_bits(const Change& change) {
 
 Status check_change(const Change& change) {
   if (change.is_refresh && change.base.refreshes >= max_refreshes)
-    return fail(Code::limits, "an RSA root takes 65,536 refreshes in a row: reshare it");
+    return fail(Code::limits, "an RSA root allows at most 65,536 refreshes in a row: reshare it");
   if (longest_sharing_after(change).share_bits <= 2 * shape_of(change.base).modulus_bits)
     return Done{};
   return fail(

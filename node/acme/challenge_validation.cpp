@@ -51,13 +51,13 @@ Error prober_fault(const std::string& detail) {
   return {Code::prober_unavailable, "the node's prober " + detail};
 }
 
-Error misfit() { return prober_fault("gave an answer that does not fit the probe"); }
+Error misfit() { return prober_fault("sent a response that does not match the probe"); }
 
 // `subject` is "the CAA records of corp.example".
 Error query_error(Failure reason, const std::string& subject) {
   switch (reason) {
     case Failure::dns: return {Code::dns_failed, "DNS failed for " + subject};
-    case Failure::bogus: return {Code::dns_failed, "DNSSEC does not hold for " + subject};
+    case Failure::bogus: return {Code::dns_failed, "DNSSEC validation failed for " + subject};
     case Failure::timeout:
       return {Code::dns_failed, "no DNS server answered in time for " + subject};
     case Failure::malformed: return {Code::dns_failed, subject + " are malformed"};
@@ -113,7 +113,7 @@ class ChallengeValidation::State {
     deadline_ms_ = now_ms + validation_limit_ms;
     const bool is_host = task_.name.type == x509::NameType::host;
     if (is_by_dns() ? !is_host : acme::is_wildcard(task_.name))
-      return refuse({Code::proof_absent, "this method can't prove such a name"});
+      return refuse({Code::proof_absent, "this challenge type can't validate that kind of name"});
     if (is_host && !task_.identity.empty()) return query(host_, RecordType::caa);
     return after_caa({});
   }
@@ -142,8 +142,9 @@ class ChallengeValidation::State {
 
   Step expired() {
     if (has_ended_) return {};
-    return refuse({Code::connection_failed, "the look took more than 10 s, and last waited for " +
-                                                (tries_.empty() ? "DNS" : peer())});
+    return refuse(
+        {Code::connection_failed, "the validation took more than 10 s, and last waited for " +
+                                      (tries_.empty() ? "DNS" : peer())});
   }
 
  private:
@@ -385,11 +386,12 @@ Validations::Validations(const ed25519::SigningKey& identity)
 
 Status Validations::begin(Wanted wanted, const validation::Settings& settings, const Time& time,
                           const ValidationLimits& limits) {
-  if (running_.size() >= limits.under_way) return fail(Code::busy, "too many looks are under way");
+  if (running_.size() >= limits.under_way)
+    return fail(Code::busy, "too many validations are in progress");
   const auto of_client = std::ranges::count_if(
       running_, [&](const auto& entry) { return entry.second.client == wanted.client; });
   if (static_cast<std::size_t>(of_client) >= limits.of_a_client)
-    return fail(Code::busy, "too many looks of this client are under way");
+    return fail(Code::busy, "this client has too many validations in progress");
   const std::uint64_t key = ++last_number_;
   const acme::Method method = wanted.task.method;
   running_.emplace(key, Running{wanted.tag, wanted.client, wanted.order, wanted.place, method,

@@ -16,7 +16,7 @@ Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& sel
   // Those that are no members count for nothing, but would be stored with the approval.
   if (evidence.witnesses.size() > 2 * members.members.size()) {
     return fail(Code::evidence_malformed,
-                "the ACME evidence has more than twice as many witnesses as the root has members");
+                "the ACME evidence lists more than twice as many nodes as the root has members");
   }
   QUORATE_CHECK(acme::verify_validation_results(evidence));
   const auto is_member = [&](const acme::Identity& witness) {
@@ -27,14 +27,16 @@ Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& sel
   const std::vector<acme::Identity> counted =
       acme::counted_validators(evidence, is_member, demand.methods);
   if (std::ranges::count(counted, self.bytes()) == 0 && !QUORATE_PLANTED(own_sighting_unchecked)) {
-    return fail(Code::control_unproven,
-                "this node has not seen every name itself, by a method that its profile allows");
+    return fail(
+        Code::control_unproven,
+        "this node has not validated every name itself, by a method that its profile allows");
   }
   if (counted.size() >= demand.views) return Done{};
-  return fail(Code::control_unproven,
-              "this node needs " + std::to_string(demand.views) +
-                  " members that saw every name by a method that its profile allows, and has " +
-                  std::to_string(counted.size()));
+  return fail(
+      Code::control_unproven,
+      "this node needs " + std::to_string(demand.views) +
+          " members that validated every name by a method that its profile allows, and has " +
+          std::to_string(counted.size()));
 }
 
 }  // namespace quorate::node

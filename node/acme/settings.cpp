@@ -78,7 +78,7 @@ Result<prober::Endpoint> parse_server(std::string_view text) {
                                  : whole_number<std::uint16_t>(text.substr(at + 1)).value_or(0);
   if (!network || !is_made_of(address, Letters::any_case, ".:") || port == 0) {
     return fail(Code::configuration, "`" + printable(text) +
-                                         "` is no server: write its address, as 10.0.0.53 or "
+                                         "` is not a server: write its address, as 10.0.0.53 or "
                                          "2001:db8::53, and another port as 10.0.0.53@5353");
   }
   Bytes bytes = network->masked();
@@ -97,7 +97,7 @@ Result<std::string> parse_zone(std::string_view text) {
   if (name.ends_with('.')) name.pop_back();
   if (prober::is_dns_name(name)) return name;
   return fail(Code::configuration,
-              "`" + printable(text) + "` is no zone: write its name, as corp.example");
+              "`" + printable(text) + "` is not a zone: write its name, as corp.example");
 }
 
 Result<std::string> parse_anchors(std::string_view text) {
@@ -136,10 +136,10 @@ Status check(const Settings& settings) {
       dns.unsigned_zones.size() > prober::unsigned_limit ||
       std::ranges::any_of(dns.zones, has_too_many)) {
     return fail(Code::configuration,
-                "there are at most 8 resolvers, 64 zones of 8 servers each, and 32 unsigned zones");
+                "the limit is 8 resolvers, 64 zones of 8 servers each, and 32 unsigned zones");
   }
   if (settings.http_port == 0 || settings.tls_port == 0)
-    return fail(Code::configuration, "a port is 1 to 65535");
+    return fail(Code::configuration, "a port must be 1 to 65535");
   const prober::Query query{"localhost", prober::RecordType::a, dns};
   const auto read = prober::decode_probe(prober::encode(prober::Probe{query, 1}));
   if (!read) return fail(Code::configuration, read.error().message);

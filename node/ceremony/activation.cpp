@@ -58,8 +58,8 @@ struct Activation::Certified {
       if (std::ranges::count_if(quorum.members, has_dealt) >= quorum.threshold) return Done{};
     }
     return fail(Code::base_differs,
-                "too few of this node's own quorum have dealt for it to give its"
-                " share up; bring the oldest certificate first");
+                "too few of this node's own quorum have dealt for it to give up its share; send "
+                "the oldest signed transcript first");
   }
 };
 
@@ -146,7 +146,7 @@ Status Activation::check_is_for_own_root(const Certified& certified) {
   }
   if (has_key) {
     QUORATE_TRY(const auto name, store_.roots().name_of(certified.claimed.root_id()));
-    if (name) return fail(Code::root_exists, "this node has that key as the root " + *name);
+    if (name) return fail(Code::root_exists, "this node already has that key as the root " + *name);
   }
   return Done{};
 }
@@ -246,7 +246,7 @@ CeremonyReply Activation::give_share_up(const Certified& certified, CeremonyRow 
       ceremony::proposal_namespace, transcript.proposal, transcript.administrators);
   if (!QUORATE_PLANTED(unchecked_eviction)) {
     if (certified.proposal.kind == Kind::import) {
-      return refuse(Code::base_differs, "an import takes a root from none of its members");
+      return refuse(Code::base_differs, "an import can't remove a member from a root");
     }
     if (!consents && consents.error().code == Code::io) return refuse(consents.error());
     if (!consents) return refuse(Code::administrators_missing, consents.error().message);

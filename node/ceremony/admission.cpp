@@ -60,9 +60,9 @@ Status check_not_barred(store::Store& store, const StoredRoot* own, const Propos
   if (own != nullptr || (!has_name && !has_key)) return Done{};
   QUORATE_TRY(const bool is_spoiled, store.marks().has(store::Mark::spoiled, confirmed.id));
   if (is_spoiled && ceremony::makes_key(confirmed.proposal) && !has_key) return Done{};
-  return fail(Code::root_exists, "another ceremony for a root called " + record.root +
-                                     " is confirmed here and waits for its certificate;"
-                                     " until it comes the name stays taken");
+  return fail(Code::root_exists,
+              "another ceremony for a root called " + record.root +
+                  " is confirmed here but not finished; the name stays reserved until it finishes");
 }
 
 }  // namespace
@@ -122,12 +122,12 @@ Status check_no_rival(store::Store& store, const Proposal& proposal, std::uint64
     if (is_refresh && proposal.target.epoch >= other.target.epoch) {
       return fail(Code::epoch_used, "this node has taken part in the reshare " +
                                         ceremony::short_id(row.id) +
-                                        ": finish that, reshare anew, or refresh after " +
+                                        ": finish it, start a new reshare, or refresh after " +
                                         ceremony::format_minute(row.not_after));
     }
     if (other.kind == Kind::refresh && other.target.epoch >= proposal.target.epoch) {
       return fail(Code::epoch_used,
-                  "this node has confirmed a later refresh; propose the reshare anew");
+                  "this node has confirmed a later refresh; propose the reshare again");
     }
   }
   return Done{};
@@ -136,7 +136,7 @@ Status check_no_rival(store::Store& store, const Proposal& proposal, std::uint64
 Status check_timed_refresh(const config::NodeConfig& config, const StoredRoot& own,
                            const Proposal& proposal, std::uint64_t now_s) {
   const auto needed = [](const std::string& reason) {
-    return fail(Code::administrators_missing, "this refresh takes administrators: " + reason);
+    return fail(Code::administrators_missing, "this refresh needs administrators: " + reason);
   };
   const std::uint64_t due = own.refresh_due(config.refresh_every_s, now_s);
   if (due == 0) return needed("node.toml has no `refresh_every`");
@@ -144,7 +144,7 @@ Status check_timed_refresh(const config::NodeConfig& config, const StoredRoot& o
   if (proposal.target.epoch != proposal.base.epoch + 1) return needed("it skips epochs");
   if (proposal.not_after - proposal.not_before != ceremony::timed_refresh_window_s ||
       now_s + ceremony::timed_refresh_window_s / 2 > proposal.not_after) {
-    return needed("it is not good for a day, with half of that left");
+    return needed("its proposal must be valid for one day, with at least half of that left");
   }
   return Done{};
 }
@@ -177,7 +177,7 @@ Result<std::string> ConsentCheck::signer(std::string_view name_space, ByteView m
   // from being put on a revocation list, but can't protect a local name, which they don't know.
   const std::optional<std::string>& person = shared ? shared : local;
   if (!person)
-    return fail(Code::key_unknown, "nobody whom this node knows has the key " + fingerprint);
+    return fail(Code::key_unknown, "nobody known to this node has the key " + fingerprint);
   QUORATE_TRY(const bool by_name,
               trust_store_.is_revoked(revocation::RevocationType::person, *person));
   QUORATE_TRY(const bool by_key,

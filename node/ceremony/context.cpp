@@ -24,7 +24,7 @@ Result<std::uint64_t> CeremonyContext::validation_time_s() const {
 
 Answered<CeremonyRow> CeremonyContext::find(const ceremony::Id& id) {
   QUORATE_TRY(std::optional<CeremonyRow> row, store_.ceremonies().find(id));
-  if (!row) return refuse(Code::ceremony_unknown, "this node knows no ceremony of this id");
+  if (!row) return refuse(Code::ceremony_unknown, "this node knows no ceremony with this id");
   return *std::move(row);
 }
 
@@ -32,7 +32,7 @@ Status CeremonyContext::check_window(const Proposal& proposal) const {
   QUORATE_TRY(const std::uint64_t now_s, validation_time_s());
   if (now_s < proposal.not_before || now_s >= proposal.not_after) {
     return fail(Code::outside_window,
-                "the proposal is good from " + std::to_string(proposal.not_before) + " until " +
+                "the proposal is valid from " + std::to_string(proposal.not_before) + " until " +
                     std::to_string(proposal.not_after) + " (unix seconds); here it is " +
                     std::to_string(now_s) + ", which is " +
                     (now_s < proposal.not_before
@@ -61,13 +61,13 @@ Status CeremonyContext::check_fits(const Proposal& proposal) {
   // then sign a second hello for a ceremony that it has forgotten, which would prove it faulty.
   if (own->state == StoredRoot::State::active && roots_.is_unverified(proposal.root)) {
     return fail(Code::custody_unavailable,
-                "the token has not shown the key of this node's share yet");
+                "the key of this node's share is not visible in the token yet");
   }
   QUORATE_TRY(const bool is_forgotten, store_.marks().has(Mark::forgotten, ceremony::id(proposal)));
   if (is_forgotten || proposal.not_before < own->life.refuses_before) {
     return fail(Code::rolled_back,
-                "this node runs on an old copy of its database, and takes no proposal"
-                " that began before its start, " +
+                "this node runs on an old copy of its database, and refuses proposals from before "
+                "its start at " +
                     ceremony::format_minute(roots_.started_s()));
   }
   return Done{};
@@ -88,8 +88,9 @@ Unexpected<Refusal> CeremonyContext::ended(const CeremonyRow& row) const {
 
 CeremonyReply CeremonyContext::abort(CeremonyRow row, AbortReason reason) {
   if (row.state == CeremonyState::confirmed || row.state == CeremonyState::active) {
-    return refuse(Code::ceremony_ended,
-                  "this node has confirmed: nothing but its certificate leads out of that");
+    return refuse(
+        Code::ceremony_ended,
+        "this node has already confirmed the ceremony: only its signed transcript can end it now");
   }
   if (row.state != CeremonyState::aborted)
     QUORATE_CHECK(durably([&] { return write_abort(row, reason); }));

@@ -25,8 +25,8 @@ bool are_same_bodies(const std::vector<Signed>& left, const std::vector<Signed>&
 
 Unexpected<Refusal> other_inputs(std::string_view input_name) {
   QUORATE_REACHED("ceremonies: other inputs after an answer");
-  return refuse(Code::message_differs, "this node has answered other " + std::string(input_name) +
-                                           " of this ceremony already");
+  return refuse(Code::message_differs, "this node has already responded to different " +
+                                           std::string(input_name) + " in this ceremony");
 }
 
 // Returns true if this node has responded to the deals with a confirm, or with a complaint that
@@ -127,7 +127,7 @@ Answered<Received> Dealing::receive(const CeremonyRow& row, const std::vector<Si
     return context_.ended(row);
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
   if (proposal.has_rsa_dealer())
-    return refuse(Code::malformed, "the one deal of an RSA root is not checked ahead");
+    return refuse(Code::malformed, "the single deal of an RSA root can't be checked in advance");
   const Member* self = proposal.target.find(identity_.public_key());
   if (self == nullptr) return refuse(Code::not_a_member, "this node receives no share");
   std::vector<Signed> hellos = row.hellos;

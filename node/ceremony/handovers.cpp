@@ -49,7 +49,7 @@ Result<bool> HandOvers::check_may_give(const Give& call) {
     // Until the node activates the reshare, it still signs and accepts revocation lists in the old
     // epoch. A note given now could miss those.
     if (QUORATE_PLANTED(note_at_deal) && root->share && root->life.handovers.empty()) return false;
-    return fail(Code::epoch_behind, "this node has not seen the certificate of that reshare");
+    return fail(Code::epoch_behind, "this node has not seen the signed transcript of that reshare");
   }
   if (row->state == Row::State::done) return true;
   QUORATE_TRY(const ceremony::Proposal proposal, stored_proposal(row->proposal));
@@ -151,7 +151,7 @@ Answered<Given> HandOvers::give(const Give& call, std::uint64_t now_s,
   const auto part = offered_.find(*call.part);
   if (part == offered_.end())
     return refuse(Code::part_gone,
-                  "what this node knows has changed since its note: ask for a new one");
+                  "this node's state has changed since its hand-over note: request a new one");
   return Given{std::nullopt, part->second};
 }
 
@@ -192,7 +192,7 @@ std::string skip_reason(const ceremony::HandoverChoice& choice) {
            ", which too few notes name: this node's operator can accept it with `quorate-node list "
            "trust`";
   }
-  return "names a retirement that too few notes name: `quorate root retire` brings it to this node";
+  return "names a retirement that too few notes name: `quorate root retire` sends it to this node";
 }
 
 }  // namespace
@@ -235,7 +235,7 @@ Answered<HandOvers::Collection> HandOvers::choose_notes(const Row& row,
     if (note->root_id != row.root_id || note->transcript != row.transcript)
       return invalid_note(*note, signed_note, "is for another reshare");
     if (std::ranges::count(opened, note->giver, &HandoverNote::giver) > 0)
-      return invalid_note(*note, signed_note, "came twice");
+      return invalid_note(*note, signed_note, "was sent twice");
     opened.push_back(*std::move(note));
   }
   const auto signed_of = [&](const HandoverNote* note) -> const Signed& {
@@ -409,7 +409,8 @@ Answered<MissingParts> HandOvers::take(const ed25519::Point& client, const Take&
                                        const Changes& shared) {
   QUORATE_TRY(const std::optional<Row> row, find_row(call.root, call.transcript));
   if (!row)
-    return refuse(Code::epoch_behind, "this node has not seen the certificate of that reshare");
+    return refuse(Code::epoch_behind,
+                  "this node has not seen the signed transcript of that reshare");
   if (row->state != Row::State::waiting) return MissingParts{{}, true};
   if (QUORATE_PLANTED(no_late_takeover) &&
       find_root(call.root)->record.transcript != call.transcript)
@@ -420,7 +421,8 @@ Answered<MissingParts> HandOvers::take(const ed25519::Point& client, const Take&
   if (!call.notes.empty()) {
     QUORATE_TRY(collection, choose_notes(*row, call.notes, now_s, shared.held));
   } else if (!collection || collection->transcript != call.transcript) {
-    return refuse(Code::part_gone, "this node has no notes from this client: bring them first");
+    return refuse(Code::part_gone,
+                  "this node has no hand-over notes from this client: send them first");
   }
   if (!call.part.empty()) QUORATE_CHECK(add_part(*collection, call.part, shared));
   if (collection->lacking.empty()) {

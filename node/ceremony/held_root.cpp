@@ -104,7 +104,7 @@ Status StoredRoot::check_share() const {
               ", so its database is an old copy: `quorate root repair` gives it a new share");
     case State::removed:
       return fail(Code::not_a_member,
-                  "this node is no member of root " + record.root + " any more");
+                  "this node is not a member of root " + record.root + " any more");
     case State::retired: return fail(Code::root_retired, "root " + record.root + " is retired");
   }
   return Done{};

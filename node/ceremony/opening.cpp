@@ -48,7 +48,7 @@ CeremonyReply Ceremonies::on(const ceremony::call::Open& call) {
 
   QUORATE_CHECK(ceremony::check(proposal));
   if (!is_purpose(proposal.purpose)) {
-    return refuse(Code::limits, "no purpose is called " + proposal.purpose);
+    return refuse(Code::limits, "unknown purpose " + proposal.purpose);
   }
   QUORATE_CHECK(context_.check_window(proposal));
   const bool is_timed = proposal.kind == Kind::refresh && call.administrators.empty();
@@ -110,13 +110,14 @@ Status Ceremonies::check_timed(const Proposal& proposal) {
   if (open.of_root == 0) return Done{};
   return fail(
       Code::administrators_missing,
-      "this refresh takes administrators: another ceremony of the root is open or waits here");
+      "this refresh needs administrators: another ceremony of the root is open or waiting here");
 }
 
 Status Ceremonies::add_operator(const store::WaitingRow& waiting, ByteView signature,
                                 Consents& consents) {
   QUORATE_TRY(const auto stored, store_.consents().waiting(waiting.id));
-  if (stored && stored->is_rejected) return fail(Code::ceremony_ended, "this was rejected here");
+  if (stored && stored->is_rejected)
+    return fail(Code::ceremony_ended, "this ceremony was rejected here");
   Result<store::Consent> consent = consent_.own_operator(waiting.id, signature);
   if (consent) {
     consents.push_back(*std::move(consent));

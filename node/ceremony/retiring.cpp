@@ -40,11 +40,14 @@ CeremonyReply Ceremonies::on(const ceremony::call::Retire& call) {
     const Result<store::Consent> consent = consent_.own_operator(id, call.operator_word);
     if (!consent && consent.error().code == Code::io) return refuse(consent.error());
     if (!consent)
-      return refuse(Code::operator_missing, "only this node's own operator takes it back here");
+      return refuse(Code::operator_missing,
+                    "only this node's own operator can cancel a drill or retirement here");
     consents.push_back(*consent);
   } else {
     QUORATE_TRY(const std::uint64_t now_s, context_.validation_time_s());
-    if (now_s >= retirement.until) return refuse(Code::outside_window, "its time is over");
+    if (now_s >= retirement.until)
+      return refuse(Code::outside_window,
+                    "the end time of this drill or retirement has already passed");
     if (retirement.what == Retirement::What::retire && config_.follow == retirement.root_id)
       return refuse(Code::limits,
                     "this node follows that root, and nobody could be dismissed without it");

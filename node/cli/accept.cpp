@@ -87,7 +87,8 @@ std::optional<std::string> await_answer(const WaitingFolder& waiting, const Node
     const bool is_gone = std::ranges::count(waiting.ids(), id) == 0;
     const bool has_ended = node.has_ended();
     if (auto answer = waiting.take_answer(id)) return answer;
-    if (is_gone) return "it no longer waits: it has expired, or was decided from elsewhere";
+    if (is_gone)
+      return "the ceremony is no longer waiting: it has expired, or was decided elsewhere";
     if (has_ended) break;
     std::this_thread::sleep_for(waiting_poll);
   }

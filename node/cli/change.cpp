@@ -137,7 +137,7 @@ Result<Reloaded> reload_files(const fs::path& directory, const setup::Folder& wa
         std::cout << "In force at " << name << ".\n";
       }
       if (!report->needs_restart.empty()) {
-        std::cout << "Only a restart of the node takes these changes in node.toml: "
+        std::cout << "Only a restart of the node applies these changes in node.toml: "
                   << utf8::printable(joined(report->needs_restart)) << ".\n";
       }
       return Reloaded{is_waiting ? State::stopped : State::in_force, report->needs_restart};
@@ -147,7 +147,7 @@ Result<Reloaded> reload_files(const fs::path& directory, const setup::Folder& wa
       continue;
     }
     reason = report->error.empty()
-                 ? "somebody edited them meanwhile. See that they are as you want them"
+                 ? "somebody edited them meanwhile. Check their contents"
                  : "the node keeps the earlier ones, and says: " + utf8::printable(report->error);
   }
   return not_in_force(directory, reason);
@@ -264,7 +264,7 @@ Result<std::string> find_program(const std::string& typed) {
     if (program.is_absolute() && can_run(program)) return program.string();
   }
   return fail(Code::usage, "there is no program `" + utf8::printable(typed) +
-                               "` in PATH; give its path, and each argument as a word of its own");
+                               "` in PATH; give its path, and pass each argument separately");
 }
 
 Status check_program(const fs::path& directory, const std::string& program) {

@@ -82,7 +82,7 @@ void check_database(const fs::path& directory, const config::NodeConfig& config,
   const std::string& file = config.database->password_file;
   if (file.starts_with("/home/") || file.starts_with("/root/"))
     findings.warnings.push_back("the systemd service can't see " + file +
-                                ", of `database_password_file`");
+                                ", named in `database_password_file`");
 }
 
 // Only a warning, since a profile may be written before its root is created.
@@ -112,7 +112,8 @@ Findings inspect_folder(const fs::path& directory, const setup::Folder& files) {
     const std::string& program = config.on_waiting.front();
     findings.take(check_program(directory, program));
     if (program.starts_with("/home/") || program.starts_with("/root/"))
-      findings.warnings.push_back("the systemd service can't see " + program + ", of `on_waiting`");
+      findings.warnings.push_back("the systemd service can't see " + program +
+                                  ", named in `on_waiting`");
   }
   if (config.people.count(config::PersonRole::operator_) == 0) {
     findings.warnings.emplace_back(
@@ -152,7 +153,7 @@ ConfigStatus standing_of(const fs::path& directory, const setup::Folder& files) 
     return {"in-force", "The running node has them in force.", report->needs_restart};
   return {"behind",
           "The running node has EARLIER files in force. `quorate-node reload " +
-              directory.string() + "` has it read these." +
+              directory.string() + "` loads the current ones." +
               (report->error.empty() ? "" : " Its last reload failed: " + report->error),
           report->needs_restart};
 }
@@ -184,7 +185,7 @@ Result<int> check_node(const Arguments& arguments) {
             << ", profiles: " << contents.profiles.size() << ".\n"
             << utf8::printable(state.sentence) << "\n";
   if (!state.needs_restart.empty()) {
-    std::cout << "Only a restart of the node takes these changes in node.toml: "
+    std::cout << "Only a restart of the node applies these changes in node.toml: "
               << utf8::printable(joined(state.needs_restart)) << ".\n";
   }
   for (const std::string& warning : findings.warnings)

@@ -97,10 +97,10 @@ Result<config::DatabaseSettings> settings_to_move_to(const Arguments& arguments,
   }
   config::DatabaseSettings wanted = config.database.value_or(config::DatabaseSettings{});
   if (config.database && wanted.url != arguments.url) {
-    return fail(Code::configuration,
-                "`database` in node.toml names another database than --to. If the node has moved "
-                "already, only PostgreSQL's own tools take it to another server. If not, remove "
-                "that key first");
+    return fail(
+        Code::configuration,
+        "`database` in node.toml differs from --to. If the node has moved already, use "
+        "PostgreSQL's own tools to move it to another server. If not, remove that key first");
   }
   QUORATE_CHECK(check_keeps_name(arguments, config));
   wanted.url = arguments.url;
@@ -298,17 +298,17 @@ Result<int> accept_loss_of_replica(const Arguments& arguments) {
             << name << " is gone for good, and the database has lost no commit since it ran.\n"
             << std::flush;
   if (!arguments.is_answered) {
-    QUORATE_TRY(const bool agrees, is_confirmed(std::cout, "strike off " + name));
+    QUORATE_TRY(const bool agrees, is_confirmed(std::cout, "remove the replica " + name));
     if (!agrees) return exit_refused;
   }
   // Only now: no replica waits for a person's answer.
   QUORATE_TRY(const sql::Server::Locked locked, database.server()->lock(timeout_for_replicas));
   if (locked.run != seen.run) {
     database.server()->unlock();
-    return fail(Code::io,
-                "the database was started again, restored or replaced after the list above was "
-                "read, so nobody was struck off: make sure that it has lost no commit, and run "
-                "this command again");
+    return fail(
+        Code::io,
+        "the database was restarted, restored or replaced after the list above was read, so no "
+        "replica was removed: make sure that it has lost no commit, and run this command again");
   }
   const Status struck = replication::strike_off(database, name, locked.time_ms);
   database.server()->unlock();

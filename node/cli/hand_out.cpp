@@ -38,8 +38,8 @@ Result<std::string> current_card(const fs::path& directory) {
   if (!config.address &&
       settings::Address{config.listen_host, config.listen_port}.is_every_address()) {
     return fail(Code::configuration,
-                "the node listens on every address, and does not know at which clients reach it; "
-                "run `quorate-node move " +
+                "the node listens on every address, and does not know which one clients use; run "
+                "`quorate-node move " +
                     directory.string() + " --address HOST:PORT`");
   }
   std::string text =
@@ -55,7 +55,7 @@ Result<std::string> current_card(const fs::path& directory) {
   QUORATE_TRY(const std::optional<NodeProcess> node, NodeProcess::find(directory));
   if (!node) return sign_card_again(directory, config, issued_s);
   return fail(Code::configuration,
-              "the running node has no card that fits node.toml; run `quorate-node reload " +
+              "the running node has no card that matches node.toml; run `quorate-node reload " +
                   directory.string() + "`, and restart the node if that says so");
 }
 

@@ -68,7 +68,7 @@ Result<bool> agrees_to_adopt(const InitArguments& arguments, const setup::Export
       << adopted.quorum << ". It is not signed: judge it by what it allows.\n\n"
       << setup::format_adoption(files.folder, adopted);
   if (adopted.quorum != arguments.options.quorum)
-    out << "warning: the new node is of another quorum, " << arguments.options.quorum << "\n";
+    out << "warning: the new node belongs to another quorum, " << arguments.options.quorum << "\n";
   out << std::endl;
   if (arguments.is_answered) return true;
   return is_confirmed(out, "make this the policy of " + arguments.options.name);
@@ -211,7 +211,7 @@ Result<int> run_init(const InitArguments& arguments) {
   if (!arguments.card.empty() && options.address.empty()) {
     return fail(Code::usage,
                 "--card needs --address: the node listens on every address, and its card must say "
-                "at which one clients reach it");
+                "which one clients use");
   }
   QUORATE_TRY(const setup::FirstFiles files, preview(options));
   QUORATE_TRY(OwnerProcess output, OwnerProcess::for_output(options.directory, arguments.card));
@@ -227,7 +227,7 @@ Result<int> run_init(const InitArguments& arguments) {
   if (!arguments.card.empty() && !(arguments.as_json && arguments.card == "-")) {
     if (const Result<Bytes> written = output.run(bytes_of(done.card)); !written) {
       return fail(Code::io, written.error().message +
-                                "; the node is made, and `quorate-node card " +
+                                "; the node was created, and `quorate-node card " +
                                 options.directory.string() + "` prints its card");
     }
   }

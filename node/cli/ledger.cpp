@@ -126,7 +126,7 @@ Result<int> erase_ledger(const Arguments& arguments) {
   if (const Status rewritten = ledger::rewrite_file(opened.store->database()); !rewritten) {
     return fail(Code::io,
                 "the texts are erased, but traces of them may be left in the file, which could not "
-                "be written anew: " +
+                "be rewritten: " +
                     rewritten.error().message +
                     ". That needs twice its size of free space; run the command again");
   }

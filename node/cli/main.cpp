@@ -64,7 +64,7 @@ void add_run(CLI::App& app, RunOptions& options, bool& accept_clock) {
       app.add_subcommand("run", "Run the node in the foreground, logging to standard error");
   run->add_option("DIR", options.directory, "The node's directory")->required();
   run->add_flag("--accept-clock", accept_clock,
-                "Vouch for the clock: start even though it is behind the last ledger record, and "
+                "Trust the clock: start even though it is behind the last ledger record, and "
                 "prune, erase and archive by it at once; for one start, never in a service file");
   run->add_option_function<std::string>(
          "--wait",
@@ -253,25 +253,29 @@ void add_trust(CLI::App& app, Commands& all) {
 }
 
 void add_list(CLI::App& app, Commands& all) {
-  CLI::App* group = add_group(app, "list", "Choose whose revocation lists bind the node");
+  CLI::App* group = add_group(app, "list", "Choose whose revocation lists the node enforces");
   const char* const root_help = "The name or the id of the root that signs the lists";
   CLI::App* trust = all.add(group, "trust", "Enforce the lists of a revocation root from now on",
                             of_stopped, quorate::node::trust_list);
   trust->add_option("KEYFILE", all.arguments.key, "The root's public key, as OpenSSH writes it")
       ->required();
   trust->footer(
-      "A node needs this for a revocation root that it is no member of, unless its trust bundle\n"
-      "names that root or a hand-over has brought it.\n"
-      "Example:\n  quorate root show revocations --format ssh > revocations.pub\n"
+      "A node needs this for a revocation root that it is not a member of, unless its trust "
+      "bundle\n"
+      "names that root or it received the root in a hand-over.\n"
+      "Example:\n"
+      "  quorate root show revocations --format ssh > revocations.pub\n"
       "  quorate-node list trust /var/lib/quorate/delta revocations.pub");
   CLI::App* forget =
       all.add(group, "forget", "Drop the lists of a revocation root, and never enforce them again",
               of_stopped, as_owner<quorate::node::forget_list>);
   forget->add_option("ROOT", all.arguments.root, root_help)->required();
   forget->footer(
-      "The node signs again for everybody who stands only on that root's lists. You can't undo\n"
+      "The node signs again for everybody who is revoked only on that root's lists. You can't "
+      "undo\n"
       "this. Use it when the root itself was misused, after you have revoked under another one.\n"
-      "Example:\n  quorate-node list forget /var/lib/quorate/alpha revocations");
+      "Example:\n"
+      "  quorate-node list forget /var/lib/quorate/alpha revocations");
   CLI::App* free = all.add(group, "free", "Drop all of a root's lists but one of the newest",
                            of_stopped, as_owner<quorate::node::free_list>);
   free->add_option("ROOT", all.arguments.root, root_help)->required();
@@ -348,7 +352,7 @@ quorate::cli::EarlyExit with_advice(const CLI::App& app, const std::filesystem::
   if (lacks_argument && !directory.empty() && directory.extension() != ".toml" &&
       (type == file_type::regular || type == file_type::not_found)) {
     ended.mistake = "DIR is missing: the node's directory comes first, and '" +
-                    quorate::printable_lines(directory.string()) + "' is no directory";
+                    quorate::printable_lines(directory.string()) + "' is not a directory";
   }
   return ended;
 }

@@ -59,9 +59,9 @@ Result<std::optional<NodeProcess>> NodeProcess::find(const fs::path& directory) 
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
   } while (std::chrono::steady_clock::now() < deadline);
   return fail(Code::unreachable,
-              "another process than the one in " + (directory / "pid").string() +
-                  " has the node's database. If the node runs in a container, run this command "
-                  "there; if another command is at work on it, wait for that");
+              "a process other than the one in " + (directory / "pid").string() +
+                  " is using the node's database. If the node runs in a container, run this "
+                  "command there; if another command is using it, wait for that to finish");
 }
 
 Status NodeProcess::wake() const {

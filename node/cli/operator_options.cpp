@@ -23,7 +23,7 @@ void add_change_flags(CLI::App* command, Arguments& arguments, const char* yes_h
 
 // So that a script can give --yes to every command that changes something.
 void add_flags_of_unasked_change(CLI::App* command, Arguments& arguments) {
-  add_change_flags(command, arguments, "Has no effect: this command does not ask");
+  add_change_flags(command, arguments, "Has no effect: this command does not prompt");
   cli::set_group(*command, cli::rarely_needed, {"--yes"});
 }
 
@@ -34,7 +34,7 @@ void add_admit(CLI::App& app, Commands& all) {
               admit_people);
   admit
       ->add_option("CARD", arguments.words,
-                   "A file that `quorate join` wrote, or the name of somebody who is in already")
+                   "A file that `quorate join` wrote, or the name of somebody already admitted")
       ->required();
   add_repeated(admit, "--group", arguments.groups, "A group of the policy to put them in")
       ->delimiter(',');
@@ -43,11 +43,12 @@ void add_admit(CLI::App& app, Commands& all) {
       "administrator, operator (leads ceremonies), auditor, acme, or node-operator (accepts "
       "ceremonies for this node)")
       ->delimiter(',');
-  CLI::Option* add = admit->add_flag(
-      "--add", arguments.adds, "Take a second card under a known name, and keep the earlier keys");
+  CLI::Option* add =
+      admit->add_flag("--add", arguments.adds,
+                      "Accept a second card under a known name, and keep the earlier keys");
   admit
       ->add_flag("--replace", arguments.replaces,
-                 "Take a second card under a known name, and remove the earlier keys and clients")
+                 "Accept a second card under a known name, and remove the earlier keys and clients")
       ->excludes(add);
   admit->add_flag("--new-issuer", arguments.allows_new_issuer,
                   "Trust the identity provider that a gateway's card names");
@@ -55,10 +56,12 @@ void add_admit(CLI::App& app, Commands& all) {
                   "Admit a name like root, though it lets them log in to that account");
   add_change_flags(admit, arguments, "Do not ask for confirmation");
   admit->footer(
-      "Shows each card's check code and what its person could then ask for, and asks. Compare the\n"
+      "Shows each card's check code and what its owner could then request, and prompts. Compare "
+      "the\n"
       "code with the sender: anybody can write a card with any name. Exit code 0 means that the\n"
       "change is in force, or that the node is stopped.\n"
-      "Example:\n  quorate-node admit /var/lib/quorate/alpha bob.card --group engineers\n"
+      "Example:\n"
+      "  quorate-node admit /var/lib/quorate/alpha bob.card --group engineers\n"
       "  quorate-node admit /var/lib/quorate/alpha bob --group approvers");
 }
 
@@ -83,7 +86,7 @@ void add_dismiss(CLI::App& app, Commands& all) {
 
   CLI::App* people = all.add(&app, "people", "List whom the node knows, with groups and roles",
                              of_node, as_owner<list_people>);
-  people->add_option("NAME", arguments.person, "Show this one's keys, clients and rights");
+  people->add_option("NAME", arguments.person, "Show this person's keys, clients and rights");
   all.add_json(people);
   people->footer("Example:\n  quorate-node people /var/lib/quorate/alpha bob");
 }
@@ -138,8 +141,9 @@ void add_check(CLI::App& app, Commands& all) {
   reload->add_flag("--restart-later", all.arguments.restarts_later,
                    "Exit with 0 even if some changes wait for a restart");
   reload->footer(
-      "Exits with 1, and says why, if the node could not take everything.\n"
-      "Example:\n  quorate-node reload /var/lib/quorate/alpha");
+      "Exits with 1, and says why, if the node could not apply everything.\n"
+      "Example:\n"
+      "  quorate-node reload /var/lib/quorate/alpha");
 }
 
 void add_hand_outs(CLI::App& app, Commands& all) {
@@ -176,23 +180,24 @@ void add_allow_login(CLI::App& app, Commands& all) {
   allow->add_option("--account-claim", login.account_claim,
                     "Take the account from this claim, and not from the address");
   add_repeated(allow, "--allow-system-account", login.system_accounts,
-               "A system account, such as admin, that its address may lead to");
+               "A system account, such as admin, that a login may map to");
   add_repeated(allow, "--scope", login.scopes,
-               "A scope to ask for beside openid and email, such as groups");
+               "A scope to request besides openid and email, such as groups");
   allow->add_option("--ca-file", all.arguments.ca_file,
                     "A PEM file with the CAs of the provider's TLS certificate; it is copied");
   allow->add_option("--principal", login.principal,
                     "The account that people get (default: {oidc.email.local})");
   allow->add_option("--root", login.root, "The root that signs (default: ssh-users)");
   allow->add_option("--validity", login.validity, "How long a certificate lasts (default: 12h)");
-  allow->add_flag("--off", all.arguments.turns_off, "Take the login away again")->excludes(issuer);
+  allow->add_flag("--off", all.arguments.turns_off, "Turn the login off")->excludes(issuer);
   add_change_flags(allow, all.arguments, "Do not ask for confirmation");
   allow->footer(
-      "Says what this opens, asks, and writes policy.d/login.toml. All operators should give the\n"
+      "Shows what this allows, prompts, and writes policy.d/login.toml. All operators should give "
+      "the\n"
       "same options. The provider's client needs the redirect URI http://127.0.0.1:8357/callback.\n"
-      "Example:\n  quorate-node allow-login /var/lib/quorate/alpha --issuer "
-      "https://id.corp.example \\\n"
-      "      --client-id quorate --claim groups=eng --email-domain corp.example");
+      "Example:\n"
+      "  quorate-node allow-login /var/lib/quorate/alpha --issuer https://id.corp.example \\\n     "
+      " --client-id quorate --claim groups=eng --email-domain corp.example");
 }
 
 void add_settings(CLI::App& app, Commands& all) {
@@ -204,7 +209,7 @@ void add_settings(CLI::App& app, Commands& all) {
   CLI::Option* from = replace->add_option(
       "--renewals-from", arguments.renewals_from,
       "When clients begin to renew under the new root: now, +14d, or a date such as 2027-01-31");
-  replace->add_flag("--off", arguments.turns_off, "Take the replacement back")->excludes(from);
+  replace->add_flag("--off", arguments.turns_off, "Undo the replacement")->excludes(from);
   add_flags_of_unasked_change(replace, arguments);
   replace->footer(
       "Example:\n  quorate-node replace-root /var/lib/quorate/alpha tls tls-2 --renewals-from "
@@ -214,8 +219,8 @@ void add_settings(CLI::App& app, Commands& all) {
       all.add(&app, "notify", "Name a program to run when a request waits for approval", of_node,
               set_notification);
   notify->add_option("PROGRAM", arguments.words,
-                     "The program and its arguments; no shell reads them");
-  notify->add_flag("--off", arguments.turns_off, "Run no program any more");
+                     "The program and its arguments, run without a shell");
+  notify->add_flag("--off", arguments.turns_off, "Stop running the program");
   notify->positionals_at_end();
   notify->footer(
       "Example:\n  quorate-node notify /var/lib/quorate/alpha /usr/libexec/quorate/notify-chat "
@@ -226,7 +231,7 @@ void add_settings(CLI::App& app, Commands& all) {
   move->add_option("--address", arguments.address, "The HOST:PORT that clients connect to")
       ->required();
   move->add_option("--listen", arguments.listen,
-                   "The HOST:PORT to listen on; this takes a restart");
+                   "The HOST:PORT to listen on; this needs a restart");
   add_flags_of_unasked_change(move, arguments);
   move->footer(
       "Example:\n  quorate-node move /var/lib/quorate/alpha --address alpha.corp.example:7201");
@@ -256,7 +261,7 @@ void add_accept(CLI::App& app, Commands& all) {
     if (command->get_name() == "accept") {
       command
           ->add_flag("--all", arguments.takes_all,
-                     "Show all that wait on one screen, and accept those")
+                     "Show all waiting ceremonies together, and accept them")
           ->excludes(ceremony)
           ->excludes(signature);
       command->add_option("--wait", arguments.wait_s, "Wait this long for a ceremony to appear")

@@ -103,7 +103,7 @@ Result<std::optional<struct stat>> other_owner(const fs::path& directory) {
   QUORATE_TRY(const ResolvedPath walk, way_to(directory));
   const struct stat& folder = walk.steps.back().status;
   const auto refusal = [&](const PathStep& step, const char* cause) {
-    return fail(Code::io, "root does not work on " + directory.string() + ", because " +
+    return fail(Code::io, "refusing to work as root on " + directory.string() + ", because " +
                               step.place.string() + cause);
   };
   if (folder.st_uid != 0 && !has_files_of_root(walk)) return std::optional(folder);
@@ -201,7 +201,7 @@ Status become_owner(const fs::path& directory, IfAbsent if_absent) {
   if (joined_groups != 0 || ::setresgid(group, group, group) != 0 ||
       ::setresuid(user, user, user) != 0)
     return cannot("become the owner of", directory.string());
-  if (::setuid(0) == 0) return fail(Code::io, "can't give up the rights of root for good");
+  if (::setuid(0) == 0) return fail(Code::io, "can't drop root privileges permanently");
   if (found != nullptr) {  // PKCS#11 modules look for their files there
     // NOLINTBEGIN(concurrency-mt-unsafe): there is no other thread yet
     ::setenv("HOME", entry.pw_dir, 1);

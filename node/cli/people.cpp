@@ -120,7 +120,7 @@ Result<Plan> plan_admission(const Arguments& arguments, setup::Admission admissi
                             const MaybeNames& maybe_names, const setup::Folder& now) {
   for (const auto& [name, reason] : maybe_names) {
     if (!setup::entry_of(now, name).is_known())
-      return fail(Code::usage, knows_nobody(now, name) + " (and it is no card: " + reason + ")");
+      return fail(Code::usage, knows_nobody(now, name) + " (and it is not a card: " + reason + ")");
     admission.names.push_back(name);
   }
   QUORATE_TRY(admission.grants, setup::grants_as_typed(now, arguments.groups, arguments.roles));

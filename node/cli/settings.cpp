@@ -76,7 +76,7 @@ Result<Plan> plan_successor(const Arguments& arguments, std::optional<std::uint6
                               "--renewals-from now.\n";
   for (const wire::Successor& step : policy.successors()) {
     if (step.root == root && step.by != arguments.by)
-      message += "The profiles of " + root + " no longer hold for " + step.by + ".\n";
+      message += "The profiles of " + root + " no longer apply to " + step.by + ".\n";
   }
   return plan_saying({{path, policy::successor_text(root, arguments.by, renewals_s)}}, message);
 }
@@ -134,7 +134,7 @@ Result<int> replace_root(const Arguments& arguments) {
     return carry_out(arguments, [&](const setup::Folder& now) {
       return unless_by_hand(
           plan_removal(now, path,
-                       "The profiles of " + arguments.root + " no longer hold for another root.\n"),
+                       "The profiles of " + arguments.root + " no longer apply to another root.\n"),
           arguments, "the successor of " + arguments.root, [&](const policy::Policy& policy) {
             return has_successor(policy, arguments.root, arguments.by);
           });

@@ -42,8 +42,8 @@ Result<revocation::RootId> trusted_root_called(const std::string& argument, stor
   if (id && trusted.contains(*id)) return *id;
   std::string ids;
   for (const auto& [root_id, key] : trusted) ids += " " + to_hex(root_id);
-  return fail(Code::usage, "this node heeds no revocation root " + argument +
-                               (ids.empty() ? "" : "; the ids of those that it heeds:" + ids));
+  return fail(Code::usage, "this node trusts no revocation root " + argument +
+                               (ids.empty() ? "" : "; the ids of those that it trusts:" + ids));
 }
 
 }  // namespace
@@ -99,7 +99,7 @@ Result<int> trust_list(const Arguments& arguments) {
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));
   const bool is_stopped = store->database().server() == nullptr;
-  (void)std::printf("the node heeds the lists of %s: %s`quorate revoke --renew` brings them\n",
+  (void)std::printf("the node trusts the lists of %s: %s`quorate revoke --renew` sends them\n",
                     key->fingerprint().c_str(), is_stopped ? "start it, and " : "");
   return 0;
 }
@@ -113,7 +113,7 @@ Result<int> forget_list(const Arguments& arguments) {
   QUORATE_CHECK(held_trust.forget_lists(root_id));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));
-  (void)std::printf("the node has dropped the lists of %s, and takes none of it again\n",
+  (void)std::printf("the node has dropped the lists of %s, and will never accept them again\n",
                     to_hex(root_id).c_str());
   return 0;
 }

@@ -21,7 +21,7 @@ Result<acme::Method> allowed_method(const Validate& call, const acme::OrderParam
   const std::optional<acme::Method> method = acme::method_of_number(call.method);
   if (!method)
     return fail(Code::field_not_allowed,
-                "this node knows no method " + std::to_string(call.method));
+                "unknown validation method " + std::to_string(call.method));
   const std::string method_name(acme::name(*method));
   if (!acme::has(rules.method_bits(), *method))
     return fail(Code::field_not_allowed,
@@ -47,8 +47,9 @@ Answer answer_of(const EndedValidation& ended) {
 
 std::optional<Answer> AcmeOrders::answer(const ClientCall& incoming, const Now& now) {
   if (!clients_.has_role(incoming.client, config::ClientRole::acme)) {
-    return Refused{Refusal{{Code::requester_not_allowed,
-                            "this node stamps and looks only for clients with the role \"acme\""}}};
+    return Refused{Refusal{
+        {Code::requester_not_allowed,
+         "this node accepts and validates orders only for clients with the role \"acme\""}}};
   }
   if (const auto* const call = std::get_if<Stamp>(&incoming.call)) {
     Answered<Stamped> stamped = stamp(incoming.client, *call, now);
@@ -63,7 +64,7 @@ std::optional<Answer> AcmeOrders::answer(const ClientCall& incoming, const Now& 
 Answered<Stamped> AcmeOrders::stamp(const ed25519::Point& client, const Stamp& call,
                                     const Now& now) {
   if (!stamps_.count(client.bytes(), config_.limits.stamps_per_minute, ticks(now)))
-    return refuse({Code::busy, "this client asks for stamps too often"});
+    return refuse({Code::busy, "this client sends new orders too often"});
   QUORATE_TRY(const acme::OrderParams params, acme::decode_terms(call.terms));
   const statement::Statement trial = acme::trial_statement(params);
   QUORATE_TRY(const Root* const root, root_for_order(trial, now));
@@ -77,14 +78,14 @@ Answered<Done> AcmeOrders::begin_validation(const ClientCall& incoming, const No
   const Validate& call = std::get<Validate>(incoming.call);
   if (!validation_calls_.count(incoming.client.bytes(), config_.limits.validations_per_minute,
                                ticks(now)))
-    return refuse({Code::busy, "this client asks for looks too often"});
+    return refuse({Code::busy, "this client requests validations too often"});
   QUORATE_TRY(const acme::Order order, acme::decode_order(call.order));
   const acme::OrderParams& params = order.terms;
   if (call.place >= params.names.size())
-    return refuse(Code::malformed, "the order has no name at place " + std::to_string(call.place));
+    return refuse(Code::malformed, "the order has no name at index " + std::to_string(call.place));
   QUORATE_CHECK(check_own_stamp(order, identity_.public_key()));
   const std::uint64_t now_s = time_s(journal_, now);
-  if (now_s >= acme::end_of(params)) return refuse(Code::expired, "the order has ended");
+  if (now_s >= acme::end_of(params)) return refuse(Code::expired, "the order has expired");
   const statement::Statement trial = acme::trial_statement(params);
   QUORATE_TRY(const Root* const root, root_for_order(trial, now));
   QUORATE_TRY(const policy::AcmeRules* const rules, validator_.validate_order(params, trial, now));

@@ -16,11 +16,11 @@ Answered<CeremonyAnswer> CeremonyCalls::answer(const Point& client, const Ceremo
     if (!fetches && !activates) {
       return refuse(
           Code::administrators_missing,
-          "this node takes the steps of a ceremony only from clients with the role \"operator\"");
+          "this node accepts ceremony steps only from clients with the role \"operator\"");
     }
     if (fetches ? !fetches_.count(client.bytes(), limits::fetches_per_minute, ticks(now))
                 : refused_transcripts_.is_full(client.bytes(), max_refused, ticks(now)))
-      return limits::too_often("carries certificates");
+      return limits::too_often("sends ceremony transcripts");
   }
 
   Answered<CeremonyAnswer> response = ceremonies_.answer(call, now.wall_ms, job);
@@ -36,7 +36,7 @@ Answered<Given> CeremonyCalls::answer(const Point& client, const Give& call, con
   QUORATE_CHECK(roots_.check_read());
   if (handovers_.is_costly(call) &&
       !notes_.count(client.bytes(), limits::notes_per_minute, ticks(now)))
-    return limits::too_often("carries hand-overs");
+    return limits::too_often("sends hand-overs");
   QUORATE_TRY(Given response, handovers_.give(call, time_s(journal_, now), in_force_.changes()));
   if (changes_in(response.part)) QUORATE_CHECK(clients_.check_may_read_changes(client));
   // The names of signed releases may be confidential until the releases are published.
@@ -52,7 +52,7 @@ Answered<MissingParts> CeremonyCalls::answer(const Point& client, const Take& ca
                                              const Now& now) {
   QUORATE_CHECK(roots_.check_read());
   if (!call.notes.empty() && !notes_.count(client.bytes(), limits::notes_per_minute, ticks(now)))
-    return limits::too_often("carries hand-overs");
+    return limits::too_often("sends hand-overs");
   const auto take_part = [&](const ceremony::Published& part) -> Status {
     const auto accepted = publishing_.take(client, {part.type, part.payload, part.signatures}, now);
     // Tolerate `not_yet`. The giving node may have accepted a future-dated chain under a wrong

@@ -60,7 +60,7 @@ Result<CeremonyCall> decode_messages(const v1::Messages& message) {
 template <typename Step>
 Result<CeremonyCall> decode_open(const v1::Open& message) {
   if (message.operator_().size() > ceremony::max_sshsig_size) {
-    return fail(Code::too_large, "an operator's signature has at most 8 KiB");
+    return fail(Code::too_large, "an operator's signature must be at most 8 KiB");
   }
   QUORATE_TRY(auto administrators, wire::decode_administrators(message.administrators()));
   return CeremonyCall(Step{wire::copied(message.proposal()), std::move(administrators),
@@ -94,7 +94,7 @@ Result<CeremonyCall> decode_ceremony(const v1::CeremonyAsk& message) {
       return decode_messages<ceremony::call::Evidence>(message.evidence());
     case v1::CeremonyAsk::STEP_NOT_SET: break;
   }
-  return fail(Code::malformed, "a ceremony's ask without a step");
+  return fail(Code::malformed, "the ceremony request has no step");
 }
 
 Result<Call> decode_give(const v1::Give& message) {
@@ -399,7 +399,7 @@ Result<Call> decode(const v1::Ask& message) {
     }
     case v1::Ask::BODY_NOT_SET: break;
   }
-  return fail(Code::malformed, "an ask without a body");
+  return fail(Code::malformed, "the request has no body");
 }
 
 v1::Answer encode(const Answer& answer) {

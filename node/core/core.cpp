@@ -103,7 +103,7 @@ Status Core::begin_serving(const Now& now, ClockConfirmation clock_confirmation)
   if (!is_vouched) journal_.note_record_of(latest);
   if (const auto time = journal_.validation_time_ms(now.wall_ms); !time) {
     return fail(time.error().code,
-                time.error().message + ", or vouch for it once with --accept-clock");
+                time.error().message + ", or confirm it once with --accept-clock");
   }
   trust_store_.set_time(time_s(journal_, now));
   ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);

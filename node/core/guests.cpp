@@ -42,7 +42,7 @@ bool is_own_claim(const policy::TokenClient& token, const SignCall& call) {
 Answered<Done> check_token_may_call(const policy::TokenClient& token, const Call& call,
                                     std::uint64_t now_s) {
   if (std::ranges::none_of(token.ends, [&](const auto& end) { return now_s < end.second; }))
-    return refuse(Code::expired, "the invitations of this token have ended");
+    return refuse(Code::expired, "the invitations of this token have expired");
   const auto* const sign = std::get_if<SignCall>(&call);
   const auto* const publish = std::get_if<Publish>(&call);
   const auto* const query = std::get_if<TrustDocumentQuery>(&call);
@@ -81,7 +81,7 @@ Answered<Done> Guests::may_ask(const ClientCall& incoming, const Now& now) const
        encoding::sha256({sign->request}) == pass->request) ||
       (step != nullptr && std::holds_alternative<ceremony::call::Fetch>(*step)))
     return Done{};
-  return refuse_guest("a guest's pass is good only for the request that it came with");
+  return refuse_guest("a guest's pass is valid only for the request that it was issued for");
 }
 
 Answered<Done> Guests::admit(const ClientCall& incoming, const Now& now) {
@@ -128,7 +128,7 @@ Answered<GuestPass> Guests::validate_visit(const Point& client, const Visit& cal
   // The ID token covers the statement's nonce, and the nonce is bound to the guest's key. Another
   // guest therefore cannot replay the request.
   if (statement::guest_nonce(stmt.nonce, client) != stmt.nonce)
-    return refuse_guest("a guest's request must be made for the key that brings it");
+    return refuse_guest("a guest's request must be made for the client key that sends it");
   const Root* const root = roots_.find(stmt.root_id);
   if (root == nullptr || !is_for_logins(policy_, root->record.root))
     return refuse(Code::unknown_root, "this node offers no login with that root");

@@ -16,8 +16,8 @@ constexpr std::uint64_t refused_crl_shown_ms = 10 * limits::minute_ms;
 wire::HealthFault fault_of_disk(const std::string& reason) {
   return {std::string(wire::disk_unwritable), "",
           reason +
-              ", so it signs nothing: free some space or mend the disk (`df` on its machine); "
-              "it goes on by itself",
+              ", so it signs nothing: free some space or repair the disk (`df` on its machine); it "
+              "resumes automatically",
           true};
 }
 
@@ -139,13 +139,12 @@ std::optional<wire::HealthFault> HealthCheck::fault_of_crl(const ceremony::Epoch
         return profile.applies_to_root(root) && profile.kind == statement::Kind::crl;
       });
   if (!has_profile) {
-    return wire::HealthFault{
-        "no_crl_profile", root,
-        "its policy.toml allows no CRL of root " + root +
-            ", so it helps to revoke none of its certificates: add a [[profile]] "
-            "with root = \"" +
-            root + "\" and statement = \"crl\", and run `systemctl reload " + "quorate-node@" +
-            config_.name + "`"};
+    return wire::HealthFault{"no_crl_profile", root,
+                             "its policy.toml allows no CRL of root " + root +
+                                 ", so it can't help to revoke that root's certificates: add a "
+                                 "[[profile]] with root = \"" +
+                                 root + "\" and statement = \"crl\", and run `systemctl reload " +
+                                 "quorate-node@" + config_.name + "`"};
   }
   const auto last = validator_.refused_crls().find(record.root_id());
   if (last == validator_.refused_crls().end() || now_ms - last->second.at_ms > refused_crl_shown_ms)
@@ -155,7 +154,7 @@ std::optional<wire::HealthFault> HealthCheck::fault_of_crl(const ceremony::Epoch
   return wire::HealthFault{"crl_refused", root,
                            "it refused the last CRL of root " + root + " (" +
                                std::string(name(last->second.code)) +
-                               "), so the CRL may lack certificates or run out: `quorate revoke "
+                               "), so the CRL may lack certificates or expire: `quorate revoke "
                                "--renew` or `journalctl -u quorate-renew` says why"};
 }
 
@@ -226,7 +225,7 @@ Answered<Pass> HealthCheck::answer(const ed25519::Point& client, const Trial& ca
   const Root* const root = roots_.find(call.root);
   if (root == nullptr) return refuse(Code::unknown_root, "this node has no share of that root");
   if (call.kind > UINT8_MAX || (call.key.empty() && !call.request.empty()))
-    return refuse(Code::malformed, "a trial has a kind below 256, and a key if it has a request");
+    return refuse(Code::malformed, "a trial needs a kind below 256, and a key if it has a request");
   Status status = Done{};
   if (call.key.empty()) {
     status = try_for_anybody(*root, call.kind == 0
@@ -239,7 +238,7 @@ Answered<Pass> HealthCheck::answer(const ed25519::Point& client, const Trial& ca
     // client without a person, as in node.toml, may try any key.
     const config::Client* const known = clients_.find(client);
     if (known != nullptr && !known->person.empty() && known->person != policy_.person_of(key))
-      return refuse(Code::key_unknown, "that key is not of this client's person");
+      return refuse(Code::key_unknown, "that key does not belong to this client's owner");
     status = try_for_key(*root, call, key, now);
   }
   if (status) return Pass{0};

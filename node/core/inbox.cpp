@@ -50,9 +50,9 @@ Result<const StoredRequest*> Inbox::giving_way_to(const std::string& requester,
   const auto victim = std::ranges::max_element(pending_, {}, rank);
   if (!is_at_quota && rank(*victim) > std::pair(!is_operator_(requester), own_count + 1))
     return &*victim;
-  return fail(Code::rate_limited, "this node keeps no more requests of " + requester +
-                                      " for approvers: " + std::to_string(own_count) +
-                                      " wait already");
+  return fail(Code::rate_limited, "this node can't queue more requests from " + requester +
+                                      " for approval: " + std::to_string(own_count) +
+                                      " are already waiting");
 }
 
 Status Inbox::put(StoredRequest pending, ByteView request, std::uint64_t now_s) {
@@ -171,7 +171,7 @@ Result<StoredRequest> decode_notes(ByteView notes) {
   QUORATE_TRY(out.id, in.array<32>("id"));
   QUORATE_TRY(const std::uint8_t state, in.u8("state"));
   if (version != notes_version || state > static_cast<std::uint8_t>(wire::PendingState::signed_))
-    return fail(Code::malformed, "a letter of another release");
+    return fail(Code::malformed, "the pending request was stored by another release");
   out.state = static_cast<wire::PendingState>(state);
   QUORATE_TRY(out.requester, read_note(in));
   QUORATE_TRY(out.profile, in.name_or_empty("profile"));

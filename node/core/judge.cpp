@@ -90,7 +90,7 @@ class Buckets final : public policy::Limits {
 Status validate_first_signature(ValidatedRequest& evaluation, const Root& root, ByteView first) {
   const auto* file = std::get_if<minisign::File>(&evaluation.statement->body);
   if (file == nullptr || first.size() != sizeof(ed25519::Signature))
-    return fail(Code::malformed, "`first` has 64 bytes, and is for minisign alone");
+    return fail(Code::malformed, "`first` must be 64 bytes, and is only for minisign");
   if (!ed25519::verifies(root.record.group_key(), file->blake2b, first))
     return fail(Code::signature_invalid, "`first` is not this root's signature of the file");
   append(evaluation.first, first);
@@ -218,7 +218,7 @@ Status RequestValidator::validate_format(ValidatedRequest& evaluation, const Roo
   evaluation.statement = std::move(parsed);
   const Statement& stmt = *evaluation.statement;
   if (stmt.root_id != call.root) {
-    return fail(Code::malformed, "the statement is for another root than the ask");
+    return fail(Code::malformed, "the statement and the request name different roots");
   }
   QUORATE_CHECK(check_fits_root(stmt, root.record));
   if (stmt.kind == Kind::change) QUORATE_CHECK(in_force_.check_follows(stmt.root_id));
@@ -237,7 +237,7 @@ Status RequestValidator::validate_format(ValidatedRequest& evaluation, const Roo
               store_.verdicts().serials().holder(stmt.root_id, *evaluation.serial));
   if (holder && holder->request_id != evaluation.request_id) {
     return fail(Code::serial_taken, std::string("another request has this serial already; ") +
-                                        (stmt.chosen ? "choose another" : "ask anew"));
+                                        (stmt.chosen ? "choose another" : "make a new request"));
   }
   return Done{};
 }
@@ -283,13 +283,13 @@ Status RequestValidator::identify_subscriber(ValidatedRequest& evaluation, const
                                  time.monotonic_ms,
                                  std::max(acme::count_results(evidence), limits::min_results))) {
     evaluation.wait_s = busy_wait_s;
-    return fail(Code::busy, "this client brings too many sightings to verify");
+    return fail(Code::busy, "this client sent too many validation results to verify");
   }
   QUORATE_CHECK(check_own_stamp(evidence.order, self_));
   // The order's expiry needs its own check. The statement's time has been checked, but the
   // statement is matched to the order only at the end.
   if (time.wall_ms / 1000 >= acme::end_of(params))
-    return fail(Code::expired, "the order has ended");
+    return fail(Code::expired, "the order has expired");
   // If the profile was removed after the order was stamped, default requirements apply here. The
   // policy then refuses the request with a more useful reason.
   const ceremony::MemberSet& members = root.record.members;

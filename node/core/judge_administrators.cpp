@@ -39,9 +39,10 @@ Status RequestValidator::validate_self_signature(ValidatedRequest& evaluation, c
                                                  std::uint64_t time_ms) {
   const std::string& person = evaluation.requester->person;
   if (!config_.follow && !config_.people.has_role(person, PersonRole::administrator))
-    return fail(Code::requester_not_allowed, person + " is no administrator of this node");
+    return fail(Code::requester_not_allowed, person + " is not an administrator of this node");
   if (!evaluation.statement->profile.empty())
-    return fail(Code::profile_unknown, "a root's own certificate is signed under no profile");
+    return fail(Code::profile_unknown,
+                "a request for a root's own certificate must not name a profile");
   QUORATE_TRY(evaluation.to_be_signed, to_be_signed(evaluation));
   std::size_t needed = config_.administrators_needed;
   if (const auto* self = std::get_if<openpgp::SelfSignature>(&evaluation.statement->body)) {

@@ -93,7 +93,7 @@ Status RequestValidator::identify_among_operators(ValidatedRequest& evaluation,
     // Only a change is bound to its proposer's key. Any other approved statement could be replayed
     // under an unlimited number of new keys.
     if (agreeing == 0 || change == nullptr)
-      return fail(Code::key_unknown, "the key " + verified.person + " is nobody's here");
+      return fail(Code::key_unknown, "the key " + verified.person + " is not known here");
   }
   evaluation.requester = std::move(verified);
   return Done{};
@@ -139,7 +139,7 @@ Status RequestValidator::check_claim(const ValidatedRequest& evaluation,
                                      const changes::Entry& entry) {
   if (!entry.attributes.contains(
           changes::key_attribute(*evaluation.requester->requesters.front().key)))
-    return fail(Code::requester_not_allowed, "a claim must be signed by the key that it brings");
+    return fail(Code::requester_not_allowed, "a claim must be signed by the key that it contains");
   QUORATE_CHECK(check_not_revoked(entry.name, evaluation.requester->approvers.front().key));
   const ValidatedRequest::Claim& claim = *evaluation.claim;
   QUORATE_TRY(const auto earlier,

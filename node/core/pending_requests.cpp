@@ -172,9 +172,9 @@ Status PendingRequests::close_changes(const changes::ChangeSet& published, const
 Answered<Done> PendingRequests::take_pending(const Point& client, statement::Request submitted,
                                              const Now& now) {
   if (!brought_requests_.count(client.bytes(), limits::requests_brought_per_minute, ticks(now)))
-    return limits::too_often("brings requests");
+    return limits::too_often("submits requests");
   if (statement::has_acme(submitted))
-    return refuse(Code::evidence_malformed, "an ACME order waits for no approvals");
+    return refuse(Code::evidence_malformed, "an ACME order can't be queued for approval");
   QUORATE_TRY(const statement::Statement stmt, statement::parse(submitted.statement));
   const std::vector<statement::Evidence> own_evidence = submitted.evidence;
   const StoredRequest* before = inbox_.find(statement::request_id(submitted.statement));
@@ -183,7 +183,8 @@ Answered<Done> PendingRequests::take_pending(const Point& client, statement::Req
     QUORATE_TRY(still_valid, valid_approvals(*before, time_s(journal_, now)));
     // All stored approvals must fit, or a sender could displace them by padding the request.
     if (!add_approvals(submitted, still_valid))
-      return refuse(Code::too_large, "that request has no room for the approvals that wait here");
+      return refuse(Code::too_large,
+                    "that request would be too large with the approvals stored here");
   }
   QUORATE_TRY(
       ValidatedRequest evaluation,
@@ -193,11 +194,13 @@ Answered<Done> PendingRequests::take_pending(const Point& client, statement::Req
                                    evaluation.status.error().code == Code::administrator_needed;
   if (!evaluation.status && !evaluation.lacks_only_approvals() && !lacks_administrator)
     return Unexpected(evaluation.refused().refusal);
-  if (evaluation.claim) return refuse(Code::evidence_malformed, "a claim waits for no approvals");
+  if (evaluation.claim)
+    return refuse(Code::evidence_malformed, "a claim can't be queued for approval");
   // A change is exempt: it is bound to its proposer's key, whose name here may have changed.
   if (before != nullptr && before->requester != evaluation.requester->person &&
       stmt.kind != statement::Kind::change)
-    return refuse(Code::requesters_differ, "that statement waits here for another requester");
+    return refuse(Code::requesters_differ,
+                  "another requester has already submitted that statement");
 
   std::vector<StoredApproval> approvals = approvals_to_keep(evaluation, time_s(journal_, now));
   const auto& key = evaluation.requester->requesters.front().key;
@@ -282,7 +285,7 @@ Answered<Done> PendingRequests::take_decline(const Point& client, const ByteArra
   if (!brought_requests_.count(client.bytes(), limits::requests_brought_per_minute, ticks(now)))
     return limits::too_often("declines");
   if (decline.reason.size() > wire::max_reason_length)
-    return refuse(Code::too_large, "a reason has at most 256 bytes");
+    return refuse(Code::too_large, "a reason must be at most 256 bytes");
   QUORATE_TRY(const ssh::Sshsig signature, ssh::Sshsig::parse_blob(decline.signature));
   QUORATE_CHECK(
       ssh::verify(signature, wire::decline_namespace, wire::decline_message(id, decline.reason)));
@@ -294,12 +297,12 @@ Answered<Done> PendingRequests::take_decline(const Point& client, const ByteArra
     person = config_.people.person_of(signature.key);
   if (!person)
     return refuse(Code::key_unknown,
-                  "the key " + signature.key.fingerprint() + " is nobody's here");
+                  "the key " + signature.key.fingerprint() + " is not known here");
   QUORATE_CHECK(validator_.check_not_revoked(*person, signature.key));
   QUORATE_TRY(const std::vector<std::string> approvers, approvers_under(pending.profile));
   if (*person == pending.requester || std::ranges::count(approvers, *person) == 0)
     return refuse(Code::requester_not_allowed,
-                  *person + " is no approver of that request" +
+                  *person + " is not an approver of that request" +
                       (*person == pending.requester ? ", and nobody can withdraw their own" : ""));
   QUORATE_TRY(const auto still_valid, valid_approvals(pending, time_s(journal_, now)));
   if (pending.state == PendingState::signed_)
@@ -431,12 +434,12 @@ Answered<InboxAnswer> PendingRequests::answer(const Point& client, const InboxCa
   ByteArray<32> id{};
   const bool has_submission = !call.approved.empty() || call.decline;
   if (call.id.size() > id.size() || (has_submission && call.id.size() < id.size()))
-    return refuse(Code::malformed, "a request id has 32 bytes");
+    return refuse(Code::malformed, "a request id must be 32 bytes");
   std::ranges::copy(call.id, id.begin());
   if (!call.approved.empty()) {
     QUORATE_TRY(statement::Request submitted, statement::decode_request(call.approved));
     if (statement::request_id(submitted.statement) != id)
-      return refuse(Code::malformed, "the request that is brought has another id");
+      return refuse(Code::malformed, "the submitted request does not match the id");
     QUORATE_CHECK(take_pending(client, std::move(submitted), now));
   }
   if (call.decline) QUORATE_CHECK(take_decline(client, id, *call.decline, now));

@@ -192,7 +192,7 @@ Answered<KnownCards> Publishing::answer(const Point& client, const CardsCall& ca
   if (call.cards.empty()) return KnownCards{cards_.all()};
   if (!brought_cards_.count(client.bytes(), limits::cards_per_minute, ticks(now),
                             call.cards.size()))
-    return limits::too_often("brings cards");
+    return limits::too_often("sends cards");
   QUORATE_TRY(const std::vector<Point> wanted, partners(time_s(journal_, now)));
   QUORATE_CHECK(cards_.take(call.cards, wanted, config_.quorum, time_s(journal_, now)));
   return KnownCards{cards_.all()};

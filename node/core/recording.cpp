@@ -94,7 +94,7 @@ Result<PolicyTexts> read_policy(Reader& in) {
   if ((bits & has_policy_bit) != 0) {
     texts.policy = std::move(policy);
   } else if (!policy.empty()) {
-    return fail(Code::malformed, "the text of a policy that there is not");
+    return fail(Code::malformed, "policy text in a record that has no policy");
   }
   QUORATE_TRY(texts.pinned_keys, read_texts(in, max_issuers, "pinned keys"));
   if ((bits & has_others_bit) == 0) return texts;
@@ -256,7 +256,7 @@ Result<Calls> decode_calls(ByteView bytes) {
     QUORATE_TRY(Bytes call, read_bytes(in, "ask"));
     calls.calls.push_back({client, std::move(call)});
   }
-  QUORATE_CHECK(in.finish("the asks"));
+  QUORATE_CHECK(in.finish("the requests"));
   return calls;
 }
 

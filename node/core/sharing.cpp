@@ -243,7 +243,8 @@ Answer Core::ReplicaSync::answer_unserved(const ClientCall& incoming, const Erro
                                           const Now& now) const {
   if (core_.clients_.is_guest(incoming.client)) {
     // Guests do not get the real message, because it names database servers and replicas.
-    return Refused{refusal({reason.code, "this node can't serve now; its operator sees why"})};
+    return Refused{
+        refusal({reason.code, "this node can't serve requests now; its operator can see why"})};
   }
   // Avoid `rolled_back`, which makes a leader abandon the ceremony. This ceremony can continue once
   // the database is back.

@@ -168,8 +168,8 @@ Result<Signing::Session> Signing::check_session(const Root& root, const Point& c
       root.record.root_id(), root.quorum->epoch, client.bytes(), *own, now.clocks);
   if (!made_s) {
     return fail(Code::nonce_unknown,
-                "this node does not hold that commitment unused: it was used,"
-                " is too old, or is from before a restart");
+                "that commitment is not available at this node: it was used, is too old, or is "
+                "from before a restart");
   }
   return Session{*std::move(package), *made_s};
 }
@@ -197,7 +197,9 @@ void Signing::begin(Batch& batch, std::size_t index, const Point& client, const 
   // Invalid evidence is free to make but costly to verify, so this limit is checked first.
   if (unknown_evidence_.is_full(client.bytes(), limits::unknown_evidence_per_minute, ticks(now))) {
     QUORATE_REACHED("core: too much evidence of strangers");
-    Refusal busy{{Code::busy, "this client brought too much evidence that is nobody's"}};
+    Refusal busy{{Code::busy,
+                  "this client sent too many requests with unknown or invalid credentials; try "
+                  "again in a minute"}};
     busy.wait_s = limits::minute_wait_s;
     slots[index] = Refused{std::move(busy)};
     return;
@@ -288,13 +290,12 @@ Answered<Done> Signing::check_limits(const Entry& entry, const Now& now) {
     QUORATE_REACHED("core: too many sessions");
     return refuse(Code::too_many_sessions,
                   "this client opened " + std::to_string(max_sessions) +
-                      " sessions for this request within ten minutes; wait, or ask anew");
+                      " sessions for this request within ten minutes; wait, or make a new request");
   }
   const std::string& person = entry.judged.requester->person;
   if (!approvals_.count(bytes_of(person), limits_.approvals_per_minute, ticks(now))) {
-    Refusal limited{{Code::rate_limited, person +
-                                             " was given as many signatures as this node gives one"
-                                             " person in a minute; ask again later"}};
+    Refusal limited{{Code::rate_limited, person + " has reached this node's limit of signatures "
+                                                  "for one person in a minute; try again later"}};
     limited.wait_s = limits::approvals_wait_s;
     return Unexpected(std::move(limited));
   }
@@ -453,7 +454,7 @@ Answered<const Root*> Signing::admit_commit(const Point& client, const Commit& c
   if (!(*root)->record.signs_in_sessions())
     return refuse(Code::commitments_malformed, "an RSA root signs without commitments");
   if (call.count < 1 || call.count > ceremony::max_pairs)
-    return refuse(Code::malformed, "a client may ask for 1 to 64 pairs at a time");
+    return refuse(Code::malformed, "a client may request 1 to 64 commitments at a time");
   if (!commits_.count(client.bytes(), limits_.commits_per_second, ticks(now)) ||
       QUORATE_SOMETIMES("core: busy")) {
     return Unexpected(refusal({Code::busy, "this client asks for commitments too often"}));

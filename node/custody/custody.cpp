@@ -51,7 +51,7 @@ Result<Share> try_share(Backend& backend, const ShareRef& share) {
     QUORATE_REACHED("custody: share rotten");
     return fail(Code::blob_damaged, title(share) +
                                         " is not the one that the root's record names; " +
-                                        "the way out is `quorate root repair`");
+                                        "run `quorate root repair`");
   };
   Result<ed25519::SecretScalar> secret = ed25519::SecretScalar::parse(opened->writable());
   if (!secret || secret->is_zero()) return corrupt();

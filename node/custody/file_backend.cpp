@@ -107,7 +107,7 @@ Result<Header> decode(ByteView bytes) {
   header.canary.assign(canary.begin(), canary.end());
   QUORATE_CHECK(reader.finish("the header"));
   if (text_of(magic) != "QFC1" || !is_affordable(header.cost)) {
-    return fail(Code::malformed, "not a header of ours");
+    return fail(Code::malformed, "not a valid custody header");
   }
   return header;
 }
@@ -223,7 +223,7 @@ class FileBackend final : public Backend {
     if (const Status present = check_present(); !present) {
       return {State::absent, present.error().message};
     }
-    return {State::ready, "ready; keys lie in files under a passphrase, not in an HSM"};
+    return {State::ready, "ready; keys are in files under a passphrase, not in an HSM"};
   }
 
  private:
@@ -343,7 +343,7 @@ Result<Bytes> read_file(const path& source, std::size_t limit) {
     if (bytes_read == 0) break;
     size += static_cast<std::size_t>(bytes_read);
   }
-  if (size > limit) return fail(Code::io, source.string() + " is larger than it may be");
+  if (size > limit) return fail(Code::io, source.string() + " is too large");
   content.resize(size);
   return content;
 }

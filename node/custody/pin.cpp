@@ -66,7 +66,8 @@ bool is_handed_over_by_root(const OpenFile& file, const struct stat& status) {
 Result<Pin> read_file(const std::filesystem::path& path, mode_t forbidden_bits, PinText text) {
   const std::string origin = "the PIN file " + path.string();
   const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-  if (file.number() < 0) return missing(origin, "can't be opened: does it exist, and is it ours?");
+  if (file.number() < 0)
+    return missing(origin, "can't be opened: does it exist, and can the node's user read it?");
   struct stat status{};
   if (::fstat(file.number(), &status) != 0 || !S_ISREG(status.st_mode)) {
     return missing(origin, "is not a regular file");
@@ -74,8 +75,8 @@ Result<Pin> read_file(const std::filesystem::path& path, mode_t forbidden_bits, 
   const bool is_handed_over = is_handed_over_by_root(file, status);
   if (is_handed_over && (status.st_mode & forbidden_bits & ~mode_t{S_IRGRP}) != 0) {
     return missing(origin,
-                   "is root's, so only its group may also read it: chmod 440 it, or give its "
-                   "Kubernetes volume `defaultMode: 0440`");
+                   "is owned by root, so only its group may also read it: chmod 440 it, or give "
+                   "its Kubernetes volume `defaultMode: 0440`");
   }
   if (!is_handed_over && (status.st_mode & forbidden_bits) != 0) {
     if (status.st_uid != ::geteuid() && ::geteuid() != 0) {
@@ -112,8 +113,8 @@ std::string advice_on_marks(const Pin& pin, PinText text) {
            ", left out here: if the token's PIN was set with them, change that PIN";
   }
   return "; its text has " + pin.marks +
-         ", taken for a part of the PIN here: if they are none, save it as UTF-8 without a"
-         " byte-order mark, with the line ends of Unix";
+         ", treated as part of the PIN here: if that is wrong, save it as UTF-8 without a "
+         "byte-order mark, with Unix line endings";
 }
 
 std::filesystem::path pin_file_in(const std::filesystem::path& directory,

@@ -47,9 +47,8 @@ Unexpected<Error> rsa_problem(const RsaShareRef& share, Code code, const std::st
 
 Unexpected<Error> miscomputed(const RsaShareRef& share) {
   QUORATE_REACHED("custody: wrong partial caught");
-  return rsa_problem(
-      share, Code::token_suspect,
-      "a wrong result was thrown away; are this machine's memory and its token sound?");
+  return rsa_problem(share, Code::token_suspect,
+                     "a wrong result was discarded; check this machine's memory and its token");
 }
 
 // Runs a known-answer test on a resident share, because `CKR_OK` does not guarantee a correct
@@ -158,8 +157,9 @@ Result<RsaDraft> Custody::rsa_accept(const RsaDeal& deal) {
 Result<rsa::Share> Custody::open_for_dealing(const RsaShareRef& share) {
   QUORATE_TRY(const GuardedMemory opened, open_rsa_share(share));
   if (is_resident_mark(opened))
-    return fail(Code::key_not_allowed,
-                "this node's share lies inside its token, which can neither refresh nor deal it");
+    return fail(
+        Code::key_not_allowed,
+        "this node's share is stored inside its token, which can neither refresh nor deal it");
   return read_share(share, opened);
 }
 

@@ -62,7 +62,7 @@ Result<Secret> open_blob_as(DataKeyWrapper& wrapper, const BlobContext& binding,
   const std::size_t header_size = key_part_size + 2 + wrapped_size;
   const std::size_t start = header_size + nonce_size;
   if (wrapped_size > max_wrapped_size || blob.size() <= start + tag_size) {
-    return damaged(binding, "is cut short");
+    return damaged(binding, "is truncated");
   }
   const ByteView nonce = blob.subspan(header_size, nonce_size);
   if (!std::equal(zero_nonce.begin(), zero_nonce.end(), nonce.begin())) {
@@ -78,7 +78,7 @@ Result<Secret> open_blob_as(DataKeyWrapper& wrapper, const BlobContext& binding,
   if (crypto_aead_xchacha20poly1305_ietf_decrypt(
           secret.writable().data(), nullptr, nullptr, sealed.data(), sealed.size(), aad.data(),
           aad.size(), zero_nonce.data(), data_key.expose().data()) != 0) {
-    return damaged(binding, "has changed, or belongs to another place");
+    return damaged(binding, "has changed, or was sealed for something else");
   }
   return secret;
 }
@@ -151,7 +151,7 @@ Result<Bytes> seal_canary(DataKeyWrapper& wrapper, const KeyId& seal_key, Entrop
 Status open_canary(DataKeyWrapper& wrapper, const KeyId& seal_key, ByteView canary) {
   const BlobContext binding{seal_key, Purpose::canary, {}};
   QUORATE_TRY(const GuardedMemory opened, open_blob(wrapper, binding, canary));
-  if (text_of(opened.expose()) != canary_text) return damaged(binding, "says something else");
+  if (text_of(opened.expose()) != canary_text) return damaged(binding, "has unexpected content");
   return Done{};
 }
 

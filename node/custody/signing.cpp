@@ -170,9 +170,10 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
     for (const std::size_t i : slice) {
       if (!out[i] || frost::are_faultless({response++, 1}, share.verification_share)) continue;
       QUORATE_REACHED("custody: wrong partial caught");
-      out[i] = fail(Code::token_suspect, "the share of root " + to_hex(share.root) +
-                                             " gave a wrong partial signature, which was thrown "
-                                             "away; is this machine's memory sound?");
+      out[i] = fail(
+          Code::token_suspect,
+          "the share of root " + to_hex(share.root) +
+              " gave a wrong partial signature, which was discarded; check this machine's memory");
     }
   });
   // New nonce pairs are generated last, because they may evict old pairs that this batch needs.

@@ -397,8 +397,9 @@ Result<std::vector<store::Text>> Archive::texts(std::uint64_t index) {
 Unexpected<Error> Archive::wrong_text(std::uint64_t index) {
   const Segment segment{extent_.level, index >> extent_.level, {}};
   texts_ = {};
-  return bad(segment, SegmentContent::texts, (index - segment.first()) >> segment.block_level(),
-             {Code::io, "a text of leaf " + std::to_string(index) + " is not what was veiled"});
+  return bad(
+      segment, SegmentContent::texts, (index - segment.first()) >> segment.block_level(),
+      {Code::io, "a text of leaf " + std::to_string(index) + " does not match its salted hash"});
 }
 
 Result<std::vector<std::uint64_t>> Archive::indexes_of(const Hash& request_id,

@@ -84,7 +84,7 @@ Result<std::unique_ptr<Ledger>> Ledger::open(sql::Database& database, std::strin
   QUORATE_TRY(const ledger::Extent archived, ledger->archive_.extent());
   if (archived.segments > 0 && archived.leaves() >= size) {
     return rewritten("its archive has " + std::to_string(archived.leaves()) +
-                     " leaves, and the last checkpoint is over " + std::to_string(size));
+                     " leaves, but the last checkpoint covers " + std::to_string(size));
   }
   QUORATE_CHECK(
       ledger->check(std::max(from, archived.leaves()), [](std::uint64_t, std::uint64_t) {}));

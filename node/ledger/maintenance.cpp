@@ -51,7 +51,7 @@ Status Maintenance::keep() { return store::Horizon(store_.database()).put(horizo
 std::optional<std::string> Maintenance::warning_of_lowering() const {
   if (lowered_by_ms_ <= 2 * ms_of_minute) return std::nullopt;
   return "--accept-clock has set the horizon back by " + std::to_string(lowered_by_ms_ / 1000) +
-         " s: requests that were pruned may be judged and charged again";
+         " s: requests that were pruned may be decided and charged again";
 }
 
 // What a step gains on the monotonic clock is bounded: the clock may have been wrong for only the

@@ -283,7 +283,7 @@ Status Ledger::check(std::uint64_t from, const Progress& progress) {
   for (std::uint64_t index = from; index < size; ++index) {
     QUORATE_TRY(const bool has_leaf, leaves.step());
     if (!has_leaf || leaves.row().integer(0) != as_row(index)) {
-      return rewritten(leaves_named(0, index) + " is missing; the last checkpoint is over " +
+      return rewritten(leaves_named(0, index) + " is missing; the last checkpoint covers " +
                        std::to_string(size));
     }
     QUORATE_CHECK(check.grow(leaves.row().view(1)));
@@ -292,10 +292,10 @@ Status Ledger::check(std::uint64_t from, const Progress& progress) {
   QUORATE_TRY(const bool has_more, leaves.step());
   if (has_more) {
     return rewritten("leaf " + std::to_string(leaves.row().integer(0)) +
-                     " stands behind the last checkpoint, which is over " + std::to_string(size));
+                     " is beyond the last checkpoint, which covers " + std::to_string(size));
   }
   QUORATE_TRY(const bool has_more_hashes, subtrees.step());
-  if (has_more_hashes) return rewritten("there are hashes behind the last checkpoint");
+  if (has_more_hashes) return rewritten("there are hashes beyond the last checkpoint");
   const Hash root = check.edge().root();
   const Hash expected = memory->edge.root();
   if (root != expected) {
@@ -311,8 +311,8 @@ Status Ledger::check(std::uint64_t from, const Progress& progress) {
 Status Ledger::check_end(std::uint64_t size) {
   QUORATE_TRY(const auto highest, store::Verdicts(database_).highest_leaf());
   if (!highest || *highest < size) return Done{};
-  return rewritten("a stored verdict is that of leaf " + std::to_string(as_row(*highest)) +
-                   ", and the last checkpoint is over " + std::to_string(size));
+  return rewritten("a stored verdict refers to leaf " + std::to_string(as_row(*highest)) +
+                   ", but the last checkpoint covers " + std::to_string(size));
 }
 
 Status Ledger::check_verdicts(std::uint64_t size) {

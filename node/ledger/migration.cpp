@@ -105,7 +105,7 @@ Status write_serials_back(store::Store& store, ledger::Ledger& ledger) {
     if (verdict == nullptr) {
       return fail(Code::ledger_rewritten, "a stored serial names leaf " +
                                               std::to_string(live.integer(0)) +
-                                              ", which is no verdict");
+                                              ", which is not a verdict");
     }
     QUORATE_TRY(const auto root_id, sql::exactly<32>(live.view(1)));
     QUORATE_CHECK(

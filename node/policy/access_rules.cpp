@@ -121,8 +121,7 @@ Check check_holder(const Case& context, const Template& subject, const AccessPay
       subject.fill(identity_of(context.facts.judgement, context.contents));
   if (!filled) return field(context, "access.subject", "sub.id: " + filled.error().message);
   if (!is_subject(*filled)) {
-    return field(context, "access.subject",
-                 "sub.id comes out with characters that it may not have");
+    return field(context, "access.subject", "sub.id would contain characters that are not allowed");
   }
   if (payload.sub_id != *filled) {
     return field(context, "access.subject",
@@ -139,9 +138,9 @@ Check check_holder(const Case& context, const Template& subject, const AccessPay
       return std::nullopt;
     }
   }
-  return field(context, "access.subject",
-               "sub.idp and sub.idp_sub are not the issuer and the subject of a token that the "
-               "request brings");
+  return field(
+      context, "access.subject",
+      "sub.idp and sub.idp_sub do not match the issuer and subject of a token in the request");
 }
 
 Check check_token_claims(const Case& context, const AccessPayload& payload) {

@@ -71,8 +71,8 @@ std::optional<Error> ruled_out(const Approver& approver, const Case& context) {
   const Person* person = context.contents.person(approver.person);
   if (person == nullptr || !is_known_to_all(*person, only_known_to(context))) {
     return Error{Code::approval_missing,
-                 by + " does not count: a token alone names the requester, and the policy has no "
-                      "`oidc` entry of its issuer that would show them to be two"};
+                 by + " does not count: only a token identifies the requester, and the approver "
+                      "has no `oidc` entry of its issuer to tell them apart"};
   }
   return std::nullopt;
 }
@@ -86,7 +86,7 @@ Error passed_over(const Approver& approver, const Case& context) {
                                           " that profile " + context.profile.name + " allows"};
     }
   }
-  return {Code::approval_missing, by + " does not count, or not once more"};
+  return {Code::approval_missing, by + " does not count, or was already counted"};
 }
 
 // One of the people who approved: for each rule that he could serve, by which approval.

@@ -49,7 +49,8 @@ class BelievingTokens final : public statement::Tokens {
 Status explain_order(Explanation& out, const Policy& policy, const statement::Request& request,
                      const statement::Statement& statement, std::uint64_t now_s) {
   out.not_checked.emplace_back(
-      "whether this node stamped the order and saw its proofs, and which witnesses count");
+      "whether this node accepted the order and validated its names, and which other nodes' "
+      "results count");
   QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(request));
   QUORATE_CHECK(acme::verify_validation_results(evidence));
   QUORATE_CHECK(acme::check_request(evidence, request.statement));
@@ -78,7 +79,7 @@ Status explain_into(Explanation& out, const Policy& policy,
     out.not_checked.emplace_back("which names were released before (final_after)");
   if (holder_of(statement) != nullptr)
     out.not_checked.emplace_back(
-        "the root's terms: its scope, its subject, whether it has issuing CAs");
+        "the root's constraints: its scope, its subject, whether it has issuing CAs");
   if (statement::has_acme(request)) return explain_order(out, policy, request, statement, now_s);
   oidc::Providers providers;
   QUORATE_CHECK(providers.configure(policy.issuers(), pinned));

@@ -111,8 +111,7 @@ std::string format_profile(const Profile& profile, const Contents& contents) {
   if (profile.rules) out += profile.rules->describe(profile);
   out += profile.acme ? describe_acme(*profile.acme)
                       : entry("requests", "live at most " + format_duration(profile.ttl_s));
-  if (profile.needs_fresh_list)
-    out += entry("revocation", "needs a list that is not past its time");
+  if (profile.needs_fresh_list) out += entry("revocation", "needs a list that is not overdue");
   return out + format_limits(profile) + entry("hash", to_hex(profile.hash));
 }
 

@@ -41,7 +41,8 @@ bool MergedPolicy::add_newcomers(const changes::ChangeSet& set,
 void MergedPolicy::check_head(const std::string& name, const changes::Head& head) {
   if (head.entries.size() > 1) {
     problems_.emplace(
-        name, "concurrent changes disagree, so only what all of them say counts until the next");
+        name,
+        "concurrent changes disagree, so only what they agree on applies until the next change");
   } else if (head.only_entry() != nullptr && !has_known_form(*head.only_entry())) {
     problems_.emplace(name, "its entry needs a newer release");
   }

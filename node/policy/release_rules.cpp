@@ -106,8 +106,7 @@ std::string ReleaseRules::describe(const Profile& profile) const {
   if (max_size)
     out += entry("size", "at most " + std::to_string(*max_size) + " bytes, as the requester says");
   if (!has_names(profile.kind)) return out;
-  if (!final_after_s)
-    return out + entry("final", "never: a name that is out can get other content");
+  if (!final_after_s) return out + entry("final", "never: a released name can get other content");
   return out + entry("final", format_duration(*final_after_s) +
                                   " after a name's first approval; for t of n nodes that holds "
                                   "while fewer than 2t - n are corrupt or new");
@@ -137,7 +136,7 @@ Check check_listed(const Case& context, const ReleaseRules& rules, const std::st
   if (is_allowed(is_for_scripts ? "/ $`'\"|&;<>" : "/ ")) return std::nullopt;
   const char* const hint = is_allowed("/ ")  ? "; `*` stops at $`'\"|&;<>, and `**` does not"
                            : is_allowed("/") ? "; `*` stops at a blank, and `**` does not"
-                           : is_option       ? "; `*` stands for no `-` at the beginning"
+                           : is_option       ? "; `*` does not match a leading `-`"
                                              : "";
   return not_released(context, key,
                       printable("profile " + context.profile.name + " does not allow `" + name +
@@ -160,7 +159,7 @@ Check check_apt(const Case& context, const ReleaseRules& rules, const release::A
   if (context.facts.statement.not_before - apt.date > *rules.max_age_s) {
     return not_released(context, "max_age",
                         "Date is more than " + format_duration(*rules.max_age_s) +
-                            " before the request: make Release anew");
+                            " before the request: regenerate Release");
   }
   if (rules.max_validity_s &&
       (!apt.valid_until || *apt.valid_until - apt.date > *rules.max_validity_s)) {

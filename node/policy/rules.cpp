@@ -315,8 +315,8 @@ Check check_fresh_list(const Case& context) {
     return std::nullopt;
   return breach(context, "needs_fresh_list", Code::field_not_allowed,
                 "profile " + context.profile.name +
-                    " needs a fresh revocation list, and the newest one that this node holds is "
-                    "past its next update; bring it a newer one");
+                    " needs a fresh revocation list, and this node's newest one is past its next "
+                    "update; run `quorate revoke --renew`");
 }
 
 std::string SubjectKey::text() const {

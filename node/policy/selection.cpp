@@ -136,8 +136,8 @@ Selection select(const Contents& contents, const Facts& facts) {
   if (others.size() == 1 && std::ranges::count(fitting, others.front()) > 0)
     return {others.front()};
   return none_of(Code::profile_unknown,
-                 "several profiles of this node could take " + person +
-                     ", by name or by what a token says: name one with --profile: " +
+                 "several profiles of this node could apply to " + person +
+                     ", by name or by a token's claims: name one with --profile: " +
                      listed(names_of(candidates)),
                  {candidates.back()->file, candidates.back()->line});
 }

@@ -88,7 +88,8 @@ std::vector<std::string> add_shared_sections(const changes::Head& head, Contents
   if (sections.size() > 1 + max_shared_sections ||
       (!sections.empty() && sections.back().line > max_section_line)) {
     problems.emplace_back(
-        "a shared policy has at most 1,000 sections, which begin in its first 20,000 lines");
+        "a shared policy may have at most 1,000 sections, which must begin in its first 20,000 "
+        "lines");
     sections.clear();
   }
   const auto add_all = [&](std::string_view type) {

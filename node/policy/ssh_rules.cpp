@@ -354,7 +354,7 @@ Check check_principals(const Case& context, const SshRules& rules,
       if (small != candidate->text) allowed.push_back({small, candidate->is_pattern});
     } else {
       unfilled += "; " + (filled ? "`" + principal.text() +
-                                       "` comes out with characters that no principal may have"
+                                       "` expands to characters that no principal may have"
                                  : filled.error().message);
     }
   }
@@ -395,7 +395,7 @@ Check check_key_id(const Case& context, const SshRules& rules, const SshCertific
   if (!filled) return refuse(filled.error().message);
   if (filled->size() > ssh::key_id_limit || !is_printable(*filled)) {
     return refuse("`" + rules.key_id->text() +
-                  "` comes out with characters that no key id may have, or too many");
+                  "` expands to characters that no key id may have, or too many");
   }
   if (*filled == certificate.key_id) return std::nullopt;
   return refuse("the key id must be `" + *filled + "`, by profile " + context.profile.name);

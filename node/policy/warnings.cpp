@@ -71,7 +71,7 @@ std::vector<std::string> acme_warnings(const Profile& profile, const Contents& c
     out.push_back(it + " needs the views of " +
                   (views == AcmeRules::all_views ? "all" : std::to_string(views)) +
                   " members: where that is above the threshold of root " + profile.root +
-                  ", orders can fail for a node that is down, while the root still signs");
+                  ", orders can fail when a node is down, although the root can still sign");
   }
   if (profile.acme->accounts != AcmeRules::Accounts::any) return out;
   out.push_back(it +
@@ -90,9 +90,10 @@ std::vector<std::string> acme_warnings(const Profile& profile, const Contents& c
                   other.name + " pins accounts: the front end chooses the profile");
   }
   if (for_clients.empty()) return out;
-  out.push_back(it + " takes any ACME account, and root " + profile.root +
-                " also signs for clients (" + listed(for_clients) +
-                "): some servers take a server's certificate for a client's, so use two roots");
+  out.push_back(
+      it + " takes any ACME account, and root " + profile.root + " also signs for clients (" +
+      listed(for_clients) +
+      "): some servers accept a server certificate as a client certificate, so use two roots");
   return out;
 }
 
@@ -446,7 +447,8 @@ Status Policy::check_somebody_can(std::string_view root, std::optional<statement
     const std::string lacking = what_is_lacking(profile, *contents_, is_out);
     if (lacking.empty()) return Done{};
     if (what_is_lacking(profile, *contents_, nobody_is_out).empty()) {
-      error = {Code::revoked, "profile " + profile.name + ": without the revoked, " + lacking};
+      error = {Code::revoked,
+               "profile " + profile.name + ": not counting revoked people, " + lacking};
     } else if (error.code != Code::revoked) {
       error.message = "profile " + profile.name + ": " + lacking;
     }

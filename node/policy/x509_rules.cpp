@@ -109,7 +109,7 @@ Result<std::vector<Template>> read_subject(Section& section) {
         type == x509::AttributeType::organization) {
       return section.expected("subject", item,
                               "attributes such as C=DE, of the types " + x509::attribute_names() +
-                                  "; but CN and O stand in `common_name` and `organizations`");
+                                  "; but CN and O belong in `common_name` and `organizations`");
     }
     const std::string front = x509::text(x509::Attribute{*type, ""});
     QUORATE_TRY(
@@ -243,15 +243,17 @@ std::string_view overreach(const X509Rules& rules, const std::string& key, const
     return std::ranges::count(literal, c) != std::ranges::count(filled, c);
   };
   if (key == "dns") {
-    if (adds('_') && !rules.allows_underscores) return "that takes `underscores = true`";
+    if (adds('_') && !rules.allows_underscores) return "that needs `underscores = true`";
     const bool is_host =
         filled == "*" || x509::is_host(below_stars(filled), x509::Underscores::yes);
-    return adds('.') || adds('*') || !is_host ? "a place fills one label of a host" : "";
+    return adds('.') || adds('*') || !is_host ? "a placeholder may fill only one label of a host"
+                                              : "";
   }
   if (key == "uri") {
     const bool is_opaque = literal.find("://") == std::string::npos;
-    return adds('/') || adds('*') || (is_opaque && adds(':')) ? "a place fills one segment of a URI"
-                                                              : "";
+    return adds('/') || adds('*') || (is_opaque && adds(':'))
+               ? "a placeholder may fill only one segment of a URI"
+               : "";
   }
   if (key == "email" || key == "upn" || rules.has_free_placeholders) return "";
   // Some verifiers fold letters of other scripts into those of somebody else's name.
@@ -264,7 +266,7 @@ std::string_view overreach(const X509Rules& rules, const std::string& key, const
       is_unusual(Template::Placeholder::account, identity.account.text) ||
       is_unusual(Template::Placeholder::email, identity.email.text) ||
       is_unusual(Template::Placeholder::email_local, identity.email_local.text);
-  return has_unusual ? "such characters take `free_placeholders = true`" : "";
+  return has_unusual ? "such characters need `free_placeholders = true`" : "";
 }
 
 Filled fill_in(const Case& context, const X509Rules& rules, const std::string& key,
@@ -316,7 +318,7 @@ Check check_host(const Case& context, const X509Rules& rules, const std::string&
   if (!host.starts_with('*') || rules.allows_wildcards) return std::nullopt;
   return breach(context, "x509.wildcards", Code::name_not_allowed,
                 "profile " + context.profile.name + " allows each host of `" + host +
-                    "` by name, and no wildcard: that takes `wildcards = true`");
+                    "` by name, but no wildcard: that needs `wildcards = true`");
 }
 
 x509::Usages usages_of(const statement::Statement& statement) {
@@ -419,7 +421,7 @@ Check check_common_name(const Case& context, const X509Rules& rules, const x509:
       return std::nullopt;
     return refused(
         " takes the common name `" + common_name +
-        "` from a token, and it looks like a host: that takes `free_placeholders = true`");
+        "` from a token, and it looks like a host: that needs `free_placeholders = true`");
   }
   const bool needs_one = !has_server(rules.usages) && rules.uri.empty() && rules.upn.empty();
   if (common_name.empty() && !needs_one) return std::nullopt;
@@ -430,7 +432,7 @@ Check check_common_name(const Case& context, const X509Rules& rules, const x509:
     return std::nullopt;
   if (has_client(leaf->usages) && rules.common_names.empty())
     return refused(std::string(reasons::no_common_name) +
-                   ", so what serves as a client's certificate has none");
+                   ", so a client certificate can't have one");
   return not_among(context, {"common_names", rules.common_names}, common_name);
 }
 
@@ -479,7 +481,7 @@ std::string X509Rules::describe(const Profile& profile) const {
   if (has_free_placeholders)
     out += entry("placeholders", "may bring any script, punctuation and dots into the subject");
   std::string called =
-      common_name ? common_name->text() : "none, or of a server alone one of its hosts";
+      common_name ? common_name->text() : "none, or one of its hosts in a server-only certificate";
   if (!common_names.empty()) called += "; or, for whoever asks, " + listed(common_names);
   const std::optional<std::uint64_t> max_count = max_concurrent(profile, *this);
   return out + entry("common name", called) +

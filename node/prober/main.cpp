@@ -70,9 +70,10 @@ int quorate_prober(int argc, char** argv) {
       ->check(CLI::IsMember({"0600", "0660"}))
       ->needs(socket);
   app.footer(
-      "It has no settings and no files: each probe brings what it needs. Whoever can open the\n"
-      "socket can make it connect anywhere, so keep that to the node. SIGTERM stops it.\n"
-      "Example:\n  quorate-prober --socket /run/quorate-prober/alpha.sock");
+      "It has no settings and no files: each probe carries what it needs. Whoever can open the\n"
+      "socket can make it connect anywhere, so allow only the node. SIGTERM stops it.\n"
+      "Example:\n"
+      "  quorate-prober --socket /run/quorate-prober/alpha.sock");
   if (const auto exit = quorate::cli::parse_or_explain(app, argc, argv)) return *exit;
   return run(path, quorate::whole_number<unsigned>(mode, 8).value_or(0600));
 }

@@ -38,14 +38,14 @@ Status check_own_proof(sql::Database& database, const View& view, ledger::Ledger
   if (!missing.empty()) {
     return fail(Code::rolled_back,
                 "the database lacks commits that replica " + own.name + " has seen: " + missing +
-                    ". See that `database` in node.toml leads to the server that has them");
+                    ". Check that `database` in node.toml points to the server that has them");
   }
   if (proof->round != view.head.round && proof->round.number >= view.head.round.number) {
     return fail(Code::ledger_unavailable,
                 "replica " + own.name +
                     " has reached another copy of the database since it last gave its proof to "
-                    "this one, which may be a former primary. See that `database` in node.toml "
-                    "leads to the right server, and try again once that replica serves");
+                    "this one, which may be a former primary. Check that `database` in node.toml "
+                    "points to the right server, and try again once that replica serves");
   }
   return Done{};
 }
@@ -59,9 +59,9 @@ Result<std::vector<Id>> dead_of_name(const View& view, const std::string& name,
     names.insert(row.name);
     if (row.name != name) continue;
     if (!row.missing.empty()) {
-      return fail(Code::usage, "replica " + name + " has found commits missing (" + row.missing +
-                                   "), so it can't be struck off: bring back the database that "
-                                   "has them");
+      return fail(Code::usage,
+                  "replica " + name + " has found commits missing (" + row.missing +
+                      "), so it can't be removed: bring back the database that has them");
     }
     if (is_silent(row, server_ms)) dead.push_back(row.id);
   }
@@ -70,7 +70,7 @@ Result<std::vector<Id>> dead_of_name(const View& view, const std::string& name,
                                  "\". Its replicas are: " + joined_or(names, "none"));
   }
   if (dead.empty()) {
-    return fail(Code::usage, "replica " + name + " was heard in the last " +
+    return fail(Code::usage, "replica " + name + " was active in the last " +
                                  std::to_string(Replica::silent_ms / 1000) +
                                  " seconds: stop it, wait that long, and try again");
   }

@@ -286,7 +286,7 @@ std::optional<Refusal> refusal_of_head(const Head& head, const std::string& orig
     return Refusal{
         wire::database_unavailable,
         {Code::ledger_unavailable, "the database belongs to another node, " + head.origin +
-                                       ": let `database` in node.toml lead to this node's own"}};
+                                       ": point `database` in node.toml to this node's own"}};
   }
   if (!head.is_enabled) {
     return Refusal{wire::database_unavailable,
@@ -330,7 +330,7 @@ std::vector<std::string> unaware_of(const View& view, const Id& replica) {
 }
 
 std::string start_or_strike_off(const std::vector<std::string>& names) {
-  return "See that " + replicas_named(names) +
+  return "Check that " + replicas_named(names) +
          " can reach the database; if a replica is gone for good, run `quorate-node database "
          "accept DIR " +
          (names.size() == 1 ? names.front() : "NAME") + "`";
@@ -412,7 +412,7 @@ std::optional<wire::HealthFault> warning_about(const Row& row, State state) {
           "the same files, and reload each");
     case State::clock_off:
       return warning(
-          " does not serve, since its clock is not that of the database's server: set the one "
+          " does not serve, since its clock differs from the database server's: correct the one "
           "that is wrong");
   }
   return std::nullopt;

@@ -342,11 +342,11 @@ Status Replica::LockedTransactions::check_vacancy(const Proof& next) {
               own_.name + "`"}});
   }
   if (others < wire::max_replicas) return Done{};
-  return refuse({wire::proofs_missing,
-                 {Code::ledger_unavailable,
-                  "the node has " + std::to_string(others) +
-                      " replicas, and can have no more: strike off one that is gone with "
-                      "`quorate-node database accept DIR NAME`"}});
+  return refuse(
+      {wire::proofs_missing,
+       {Code::ledger_unavailable, "the node has " + std::to_string(others) +
+                                      " replicas, and can have no more: remove one that is gone "
+                                      "with `quorate-node database accept DIR NAME`"}});
 }
 
 Status Replica::LockedTransactions::note_others(Proof& next, Due& due) {
@@ -467,7 +467,8 @@ Status Replica::LockedTransactions::set_settings(const ledger::Hash& settings) {
 // The caller of a Database knows its failures as `io`.
 Status Replica::LockedTransactions::before_begin() {
   QUORATE_IF_PLANTED(hello_outside_turn, Planted::take_lock_again(*this));
-  if (phase_ == Phase::outside) return fail(Code::io, "a replica writes only in its turn");
+  if (phase_ == Phase::outside)
+    return fail(Code::io, "a replica may write only while it holds the lock");
   if (has_failed_) return fail(Code::io, refusal_->error.message);
   pending_ = {};
   return Done{};

@@ -70,7 +70,7 @@ Status check_position(Rows& rows, const BundleContents& proposed, const Hash& ha
     return statement::check_follows(proposed, before, newest->payload);
   }
   if (proposed.version != 1) {
-    return not_allowed("version: this node holds no bundle; bring version " +
+    return not_allowed("version: this node holds no bundle; publish version " +
                        std::to_string(proposed.version - 1) + " first");
   }
   return Done{};
@@ -121,7 +121,7 @@ Status check_form(const Envelope& envelope) {
                   [](const Bytes& signature) { return signature.size() > signature_size_limit; });
   if (envelope.payload.size() > statement::largest_statement || has_long_signature ||
       envelope.signatures.size() > signature_count_limit) {
-    return fail(Code::too_large, "at most 768 KiB with 16 signatures");
+    return fail(Code::too_large, "the limit is 768 KiB and 16 signatures");
   }
   return Done{};
 }
@@ -167,10 +167,9 @@ class BundleTaker {
     QUORATE_CHECK(rows_.put_split(row));
     return Taken{newest->version,
                  "two bundles of version " + std::to_string(bundle.version) +
-                     " are signed as the chain demands, " + to_hex(same->hash) + " and " +
-                     to_hex(row.hash) +
-                     ": nothing is signed of bundles and access until the operator decides with"
-                     " `quorate-node bundle free`",
+                     " are validly signed, " + to_hex(same->hash) + " and " + to_hex(row.hash) +
+                     ": no bundles or access statements are signed until the operator decides with "
+                     "`quorate-node bundle free`",
                  true};
   }
 
@@ -200,7 +199,7 @@ class BundleTaker {
     if (newest && bundle.version > newest->version) {
       return fail(Code::field_not_allowed, "version: this node holds " +
                                                std::to_string(newest->version) +
-                                               "; bring those between first");
+                                               "; publish the versions in between first");
     }
     QUORATE_CHECK(check_first(envelope, bundle));
     return statement::check_update(bundle, envelope.payload, envelope.signatures);
@@ -215,7 +214,7 @@ class BundleTaker {
                   "this is not the bundle that the operator trusts by its hash");
     }
     if (bundle.version != 1) {
-      return fail(Code::field_not_allowed, "version: this node holds no bundle; bring version 1");
+      return fail(Code::field_not_allowed, "version: this node holds no bundle; publish version 1");
     }
     const Bytes message = statement::pae(envelope.type, envelope.payload);
     bool knows_one = false;

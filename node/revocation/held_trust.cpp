@@ -338,7 +338,8 @@ Status TrustStore::check_revoked(const Statement& statement,
 
 Result<TrustStore::StoredDocument> TrustStore::held(const Wanted& wanted) {
   if (wanted.type == statement::bundle_type) {
-    if (!wanted.root.empty()) return fail(Code::malformed, "bundles are of no root");
+    if (!wanted.root.empty())
+      return fail(Code::malformed, "a request for a bundle must not name a root");
     return stored_bundles(Rows(*database_), wanted);
   }
   const bool is_batch = wanted.type == statement::batch_type;
@@ -347,8 +348,8 @@ Result<TrustStore::StoredDocument> TrustStore::held(const Wanted& wanted) {
   Hash id{};
   if (wanted.root.size() != id.size() || wanted.number > (is_batch ? 0 : 1)) {
     return fail(Code::malformed,
-                "a list is asked for by its root's id, 32 bytes, and number 0 or 1; a batch by its "
-                "hash and number 0");
+                "request a list by its root's 32-byte id and number 0 or 1, or a batch by its hash "
+                "and number 0");
   }
   std::copy(wanted.root.begin(), wanted.root.end(), id.begin());
   QUORATE_CHECK(summary());

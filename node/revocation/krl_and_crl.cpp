@@ -29,13 +29,14 @@ constexpr std::size_t longest_quick_list = std::size_t{64} * 1024;
 Status check_is_only_newest(const std::vector<IndexedList>& stored,
                             const statement::Crl& requested) {
   if (stored.empty())
-    return fail(Code::field_not_allowed,
-                "this node holds no revocation list of root " + to_hex(requested.list_root) +
-                    ": if it does not heed that root, its operator runs `quorate-node list trust`");
+    return fail(
+        Code::field_not_allowed,
+        "this node holds no revocation list of root " + to_hex(requested.list_root) +
+            ": if it does not trust that root, its operator must run `quorate-node list trust`");
   const std::string number = std::to_string(stored.front().contents.number);
   if (stored.size() > 1)
     return fail(Code::field_not_allowed, "this node holds two lists of number " + number +
-                                             ": `quorate revoke --renew` makes one of both");
+                                             ": `quorate revoke --renew` merges them");
   if (stored.front().contents.number != requested.number ||
       stored.front().document != requested.list_document)
     return fail(Code::field_not_allowed,
@@ -63,7 +64,7 @@ Status check_lacks_nothing(const statement::Entries& listed, std::uint64_t issue
                 "the list lacks " +
                     (revoked ? "certificate " + to_hex(revoked->serial)
                              : std::string(name(entry->type)) + " " + entry->value) +
-                    ", which stands on one of root " + to_hex(root_id) +
+                    ", which is on a list of root " + to_hex(root_id) +
                     ": `quorate revoke --renew` of this release copies it over");
   }
   return Done{};

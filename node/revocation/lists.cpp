@@ -38,7 +38,7 @@ bool is_worth_keeping(const RootLists& stored, const RevocationContents& list,
 Status check_capacity_for(const RootLists& stored, const RevocationContents& list) {
   constexpr std::size_t most_kept = 256 + ended_lists_retained;
   if (list.number == stored.number() && stored.newest.size() >= lists_of_one_number_limit)
-    return fail(Code::list_full, "number: too many lists of one number");
+    return fail(Code::list_full, "number: too many lists have the same number");
   if (list.number < stored.number() && stored.kept.size() >= most_kept)
     return fail(Code::list_full, "number: too many older lists that no newer one covers");
   return Done{};
@@ -63,8 +63,8 @@ Result<statement::Author> author_of(const Summary& known, const Envelope& envelo
       return fail(Code::unknown_root,
                   "this node's operator has told it to forget this root's lists");
     if (known.trusted_list_roots.empty())
-      return fail(Code::unknown_root, "this node knows no root whose revocation lists it takes");
-    return fail(Code::signature_invalid, "not signed by a root whose lists count");
+      return fail(Code::unknown_root, "this node does not trust any revocation root");
+    return fail(Code::signature_invalid, "not signed by a trusted revocation root");
   }
   return *std::move(author);
 }
@@ -85,7 +85,7 @@ Status check_follows_newest(const RootLists& own, const RevocationContents& prop
   if (proposed.number != stored_number + 1) {
     return wrong_list("number: this node holds list " + std::to_string(stored_number) +
                       (proposed.number > stored_number
-                           ? "; bring those between first"
+                           ? "; publish the lists in between first"
                            : "; the next one is " + std::to_string(stored_number + 1)));
   }
   for (const IndexedList& before : own.newest) {
@@ -136,9 +136,9 @@ Status check_capacity(const RootLists& own, const RevocationContents& proposed, 
                                      " only up to " + std::to_string(capacity));
   }
   if (added <= limits.added_bytes) return Done{};
-  return wrong_list("entries: new to this node are " + std::to_string(added) + " bytes, and " +
-                    std::to_string(limits.added_bytes) +
-                    " is the most for one list: add them in several, one after the other");
+  return wrong_list("entries: those new to this node take " + std::to_string(added) +
+                    " bytes, and " + std::to_string(limits.added_bytes) +
+                    " is the limit for one list: add them in several lists, one after the other");
 }
 
 Status check_counts(const Entries& proposed, const std::vector<RevocationEntry>& added,
@@ -152,7 +152,7 @@ Status check_counts(const Entries& proposed, const std::vector<RevocationEntry>&
   for (const auto& [root_id, of_root] : proposed.certificates()) of_all_roots += of_root.size();
   const std::size_t max_total = roots_that_fit * limits.certificates_of_a_root;
   if (!growing.empty() && of_all_roots > max_total) {
-    return fail(Code::list_full, "a list and its batches have at most " +
+    return fail(Code::list_full, "a list and its batches may have at most " +
                                      std::to_string(max_total) + " certificates");
   }
   for (const RootId& root_id : growing) {
@@ -182,7 +182,7 @@ Result<statement::Batches> batches_of(const ListIndex& index, const OfferedBatch
     const auto name = batch_in(entry);
     if (!name) continue;
     if (++count > statement::max_batches_per_list)
-      return fail(Code::list_full, "a revocation list names at most 256 batches");
+      return fail(Code::list_full, "a revocation list may name at most 256 batches");
     std::shared_ptr<const statement::Batch> batch;
     if (const auto stored = index.batches().find(name->hash); stored != index.batches().end()) {
       batch = stored->second;
@@ -196,7 +196,7 @@ Result<statement::Batches> batches_of(const ListIndex& index, const OfferedBatch
     }
     const RevocationEntry right = entry_of(*batch, name->hash);
     if (right.value != entry.value || right.until != entry.until)
-      return wrong_list("entries: " + entry.value + " has another root or end than its batch");
+      return wrong_list("entries: " + entry.value + " does not match its batch's root or expiry");
     batches.emplace(name->hash, std::move(batch));
   }
   return batches;
@@ -216,7 +216,8 @@ Status check_clock_mark(const ListIndex& index, std::uint64_t now_s,
   const std::uint64_t until = proposed.find(RevocationType::person, statement::clock_mark).until;
   if (ahead <= now_s + statement::ahead_s) {
     if (!is_new) return Done{};
-    return wrong_list("entries: X509:CLOCK is new, and this node holds no list of a wrong clock");
+    return wrong_list(
+        "entries: X509:CLOCK is new, but this node holds no list that is dated in the future");
   }
   if (is_new ? until == ahead + 1 : until > ahead) return Done{};
   return wrong_list("entries: this node holds a list that was issued at " + std::to_string(ahead) +
@@ -253,7 +254,7 @@ Result<Taken> TrustStore::take_list(const Envelope& envelope, const HandedBatche
     result.alarm = "root " + to_hex(author.root_id) + " signed two lists of number " +
                    std::to_string(list.number) + ", documents " +
                    to_hex(stored.newest.front().document) + " and " + to_hex(document) +
-                   "; the entries of both are revoked, and the next number heals it";
+                   "; the entries of both are revoked, and the next list merges them";
   }
 
   std::map<Hash, const Bytes*> incoming;
@@ -279,7 +280,8 @@ Result<Taken> TrustStore::take_list(const Envelope& envelope, const HandedBatche
   QUORATE_CHECK(index_->put_list(rows, row, std::move(list), now_s_));
   // Only its batches made it look new. That cost a pass over all entries, so it counts as refused.
   if (handed == nullptr && !index_->of(author.root_id).has(document))
-    return fail(Code::field_not_allowed, "number: newer lists have all that this one has");
+    return fail(Code::field_not_allowed,
+                "number: newer lists already have all entries of this one");
   for (const auto& [hash, bytes] : incoming) {
     offered_.erase(hash);
     // An older release may have taken a list of another root that names it.
@@ -294,7 +296,7 @@ Result<Taken> TrustStore::take_list(const Envelope& envelope, const HandedBatche
 
 Result<Taken> TrustStore::take_batch(const Envelope& envelope, const ByteArray<32>& client) {
   if (!envelope.signatures.empty())
-    return fail(Code::malformed, "a batch has no signatures beside it");
+    return fail(Code::malformed, "a batch must not have separate signatures");
   QUORATE_CHECK(statement::decode_batch(envelope.payload));
   QUORATE_CHECK(summary());
   const Hash hash = statement::batch_hash(envelope.payload);
@@ -313,14 +315,15 @@ Result<Taken> TrustStore::take_batch(const Envelope& envelope, const ByteArray<3
 
 Status TrustStore::trust_list_root(const ssh::PublicKey& list_root) {
   const std::optional<RootId> root_id = statement::root_id_of(list_root);
-  if (!root_id) return fail(Code::key_not_allowed, "a revocation root has an Ed25519 or RSA key");
+  if (!root_id)
+    return fail(Code::key_not_allowed, "a revocation root must have an Ed25519 or RSA key");
   QUORATE_TRY(const Summary* const known, summary());
   if (known->forgotten_roots.contains(*root_id))
     return fail(Code::field_not_allowed, "this node has forgotten that root's lists for good");
   // Also one that is trusted already gets its row: `bundle free` may drop the bundle that names it.
   if (!known->trusted_list_roots.contains(*root_id) &&
       known->trusted_list_roots.size() >= max_trusted_roots)
-    return fail(Code::too_large, "a node heeds at most 64 revocation roots");
+    return fail(Code::too_large, "a node can trust at most 64 revocation roots");
   summary_.reset();
   return Rows(*database_).put_trusted({*root_id, list_root.blob(), false});
 }

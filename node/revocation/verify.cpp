@@ -20,7 +20,8 @@ namespace {
 using TrustRoots = statement::ListRoots;
 
 Unexpected<Error> rewritten(const std::string& detail) {
-  return fail(Code::ledger_rewritten, "this node's holdings were rewritten: " + detail);
+  return fail(Code::ledger_rewritten,
+              "this node's stored lists or bundles were rewritten: " + detail);
 }
 
 // --- bundles
@@ -30,14 +31,14 @@ Result<BundleContents> read(const BundleRow& row) {
   auto bundle = statement::parse_bundle(row.payload);
   if (!bundle) return rewritten(label + " is invalid: " + bundle.error().message);
   if (bundle->version != row.version || statement::bundle_hash(row.payload) != row.hash) {
-    return rewritten(label + " is another payload");
+    return rewritten(label + " has another payload than the one recorded");
   }
   if (bundle->expires != row.expires || bundle->revocation_list != row.list ||
       bundle->find(bundle->revocation_root)->root_id() != row.list_root) {
-    return rewritten(label + ": its payload says otherwise when it expires, or whose list counts");
+    return rewritten(label + ": its stored expiry or revocation root does not match its payload");
   }
   if (!statement::check_update(*bundle, row.payload, row.signatures)) {
-    return rewritten(label + " is not signed as it demands");
+    return rewritten(label + " is not signed by the roots that it requires");
   }
   return bundle;
 }
@@ -115,7 +116,7 @@ Result<RevocationContents> read(const ListRow& row, const TrustRoots& named) {
   const Bytes message = statement::pae(statement::revocation_type, row.payload);
   if (list->number != row.number || list->list != row.list || list->issued != row.issued ||
       list->next_update != row.next_update || encoding::document(message) != row.document) {
-    return rewritten(label + ": its payload says otherwise");
+    return rewritten(label + ": its row does not match its payload");
   }
   return list;
 }
@@ -128,8 +129,8 @@ Status check_entries(const RevocationContents& list, const RootId& root_id,
     const auto found = entries.find({entry.type, entry.value});
     if (found == entries.end() || found->second.listed != list.number ||
         found->second.entry.until < entry.until) {
-      return rewritten(entry.value + " stands on list " + std::to_string(list.number) +
-                       " of root " + to_hex(root_id) + ", and not among its entries");
+      return rewritten(entry.value + " is on list " + std::to_string(list.number) + " of root " +
+                       to_hex(root_id) + ", but not among its stored entries");
     }
   }
   return Done{};
@@ -159,8 +160,8 @@ Status check_lists(Rows& rows, const RootId& root_id, const TrustRoots& named) {
   }
   for (const auto& [key, row] : entries) {
     if (row.listed > number || (row.listed == number && number > 0 && !on_list.contains(key))) {
-      return rewritten(key.second + " is said to stand on list " + std::to_string(row.listed) +
-                       " of root " + to_hex(root_id) + ", and no such list is held");
+      return rewritten(key.second + " is recorded as being on list " + std::to_string(row.listed) +
+                       " of root " + to_hex(root_id) + ", but no such list is held");
     }
   }
   return Done{};
@@ -177,7 +178,7 @@ Status verify(Rows& rows) {
   for (const Hash& hash : hashes) {
     QUORATE_TRY(const std::optional<Bytes> batch, rows.batch(hash));
     if (!batch || statement::batch_hash(*batch) != hash)
-      return rewritten("batch " + to_hex(hash) + " has other bytes");
+      return rewritten("batch " + to_hex(hash) + " does not match its hash");
   }
   return Done{};
 }

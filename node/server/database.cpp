@@ -98,8 +98,8 @@ Status check_whose(sql::Database& database, const config::NodeConfig& config,
   }
   if (copy && !std::ranges::equal(*copy, found->copy)) {
     return fail(Code::configuration,
-                "the database that node.toml names is another copy of this node than the one that "
-                "node.db was moved to, and only one may ever run: correct `database`");
+                "the database that node.toml names is not the copy that node.db was moved to, and "
+                "only one copy of a node may ever run: correct `database`");
   }
   return Done{};
 }
@@ -145,10 +145,9 @@ Result<std::string> replica_name_of_host(std::string_view host) {
     if (c == '_') c = '-';
   }
   if (encoding::is_name(name)) return name;
-  return fail(Code::configuration,
-              "this machine's name, \"" + printable(host) +
-                  "\", can't be that of a replica: set `replica` in node.toml, "
-                  "or give `database move` the option --replica");
+  return fail(Code::configuration, "this machine's name, \"" + printable(host) +
+                                       "\", is not a valid replica name: set `replica` in "
+                                       "node.toml, or give `database move` the option --replica");
 }
 
 Result<OpenFile> lock_replica_folder(const fs::path& directory) {

@@ -231,7 +231,8 @@ void Guests::close_at(const std::shared_ptr<Guest>& guest, Clock::time_point end
     if (has_pass(key)) {
       close_at(due, passes_.at(key));
     } else {
-      due->connection->close({Code::timed_out, "a guest's time is over"});
+      due->connection->close(
+          {Code::timed_out, "this guest's connection has reached its time limit"});
     }
   });
 }

@@ -48,7 +48,7 @@ void HealthWatch::add_warnings(wire::Health& own) const {
   if (!needs_restart_.empty()) {
     own.faults.push_back({std::string(wire::restart_needed), "",
                           "node.toml changes " + joined(needs_restart_) +
-                              ", which takes a restart: `systemctl restart quorate-node@NAME`"});
+                              ", which needs a restart: `systemctl restart quorate-node@NAME`"});
   }
   if (const std::string failure = notifier_.failure(); !failure.empty()) {
     own.faults.push_back({std::string(wire::on_waiting_failed), "",

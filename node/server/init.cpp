@@ -25,8 +25,8 @@ Status make_directory(const fs::path& directory) {
     return fail(Code::configuration,
                 directory.string() +
                     " is not empty: it holds a node. `quorate-node admit` and `dismiss` change its "
-                    "people. To start again, delete the directory, but only if the node is no "
-                    "member of a root");
+                    "people. To start again, delete the directory, but only if the node is not a "
+                    "member of any root");
   }
   if (fs::exists(directory, error) && !fs::is_empty(directory, error)) {
     return fail(Code::configuration,
@@ -64,7 +64,7 @@ Result<custody::pkcs11::Params> params_of(const InitOptions& options) {
                 "--existing-key needs --uri, to name the PKCS#11 token that holds the key");
   }
   if (params.existing_key.size() > max_label_length) {
-    return fail(Code::configuration, "the label of an existing key has at most 255 bytes");
+    return fail(Code::configuration, "the label of an existing key must be at most 255 bytes");
   }
   return params;
 }

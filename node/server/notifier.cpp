@@ -187,13 +187,14 @@ NotifyOutcome run_program(NotifyProgram program, const std::atomic<bool>& is_sto
   while ((ended = ::waitpid(child, &status, WNOHANG)) == 0) {
     if (failure.empty() && (is_stopping || std::chrono::steady_clock::now() >= deadline)) {
       ::kill(-child, SIGKILL);
-      failure =
-          is_stopping ? "was killed, because the node stops" : "took too long, and was killed";
+      failure = is_stopping ? "was killed, because the node is stopping"
+                            : "took too long, and was killed";
     }
     take_output(printed, output, poll_interval_ms);
   }
   take_output(printed, output, 0);
-  if (failure.empty()) failure = ended == child ? failure_of(status) : "ended unnoticed";
+  if (failure.empty())
+    failure = ended == child ? failure_of(status) : "ended with an unknown status";
   while (output.ends_with('\n')) output.pop_back();
   return {failure, utf8::printable(output)};
 }

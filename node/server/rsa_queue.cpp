@@ -41,7 +41,7 @@ void RsaQueue::call(const Caller& caller, wire::v1::Ask call, Reply reply) {
                    reply(std::move(answer));
                  });
   } else {
-    reply(busy_answer("too many RSA signatures wait here"));
+    reply(busy_answer("too many RSA signatures are queued"));
   }
 }
 
@@ -59,7 +59,7 @@ void RsaQueue::post_job(std::function<void()> work, const Caller& caller, wire::
   const bool may_wait = begin_waiting(caller);
   boost::asio::post(*jobs_, std::move(work));
   if (!may_wait) {
-    reply(busy_answer("too many asks wait here for a long computation"));
+    reply(busy_answer("too many requests are queued for a long computation"));
     return;
   }
   boost::asio::post(*jobs_,

@@ -111,7 +111,7 @@ void Server::welcome(const std::shared_ptr<io::TlsStream>& stream,
   const auto connection = std::make_shared<Connection>(stream, address, io_, service_);
   const ed25519::Point client = connection->client();
   if (is_stopping_ || !check(client)) {  // the list may have changed since the handshake
-    stream->close({Code::not_pinned, "this client is not welcome any more"});
+    stream->close({Code::not_pinned, "this client is no longer admitted"});
     return;
   }
   if (const Status placed = place(connection); !placed) {
@@ -142,11 +142,11 @@ Status Server::place(const std::shared_ptr<Connection>& connection) {
   handshakes_.know(connection->address());
   const auto counted = per_client_.find(client);
   if (counted != per_client_.end() && counted->second >= limits.connections_per_client) {
-    return fail(Code::busy, "this client has as many connections as it may have: " +
-                                std::to_string(counted->second));
+    return fail(Code::busy,
+                "this client has reached its connection limit: " + std::to_string(counted->second));
   }
   if (connections_.size() >= limits.connections) {
-    return fail(Code::busy, "this node has as many connections as it may have: " +
+    return fail(Code::busy, "this node has reached its connection limit: " +
                                 std::to_string(connections_.size()));
   }
   ++per_client_[client];
@@ -190,7 +190,7 @@ void Server::recheck_clients() {
 
 void Server::stay_away() {
   is_away_ = true;
-  const Error error{Code::unreachable, "this node is away"};
+  const Error error{Code::unreachable, "this node is offline"};
   handshakes_.close_all(error);
   for (const auto& connection : open_) connection->close(error);
 }
@@ -270,7 +270,8 @@ void Connection::on_frame(const Result<Bytes>& frame) {
     return;
   }
   if (open_.contains(call->id())) {
-    dismiss(*stream_, {Code::malformed, "two open asks with the id " + std::to_string(call->id())});
+    dismiss(*stream_,
+            {Code::malformed, "two open requests with the id " + std::to_string(call->id())});
     return;
   }
   hand_over(*std::move(call), frame->size());
@@ -307,7 +308,7 @@ void Connection::on_answer(std::uint64_t id, wire::v1::Answer answer) {
   wire::downgrade(answer, stream_->protocol());
   Status queued = write(answer);
   if (!queued && queued.error().code == Code::too_large) {
-    answer = refusal({Code::too_large, "the answer does not fit a frame; ask for less"});
+    answer = refusal({Code::too_large, "the response is too large for one frame; request less"});
     answer.set_id(id);
     queued = write(answer);
   }

@@ -49,7 +49,7 @@ void Worker::call(const Caller& caller, wire::v1::Ask call, Reply reply) {
       return;
     }
     if (!is_stopping_) {
-      reply(come_again(Code::busy, "too many asks wait here"));
+      reply(come_again(Code::busy, "too many requests are queued"));
       return;
     }
   }

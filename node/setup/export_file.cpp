@@ -268,8 +268,8 @@ std::string format_adoption(const setup::Folder& folder, const Export& exported)
       "`quorate-node people DIR NAME` at another operator's node than the one that exported "
       "them.\n\n";
   for (const oidc::Issuer& issuer : policy.issuers()) {
-    text += "The node believes ID tokens from " + printable(issuer.identifier) + " (" +
-            issuer.name + ")";
+    text +=
+        "The node trusts ID tokens from " + printable(issuer.identifier) + " (" + issuer.name + ")";
     if (issuer.is_pinned()) text += ", by the keys in " + printable(issuer.keys_file);
     if (!issuer.ca_file.empty()) text += ", under the CAs in " + printable(issuer.ca_file);
     if (policy.admits_guests_of(issuer.name)) text += ", and lets ANY client connect to log in";
@@ -283,7 +283,7 @@ std::string format_adoption(const setup::Folder& folder, const Export& exported)
     }
   }
   for (const wire::Successor& step : policy.successors())
-    text += "Every profile of the root " + step.root + " also holds for " + step.by + ".\n";
+    text += "Every profile of the root " + step.root + " also applies to " + step.by + ".\n";
   const config::NodeConfig& config = folder.config;
   text += "A ceremony takes " + std::to_string(config.administrators_needed) +
           " of the administrators. A retired share is kept for " +

@@ -27,7 +27,7 @@ constexpr std::array<RoleMeaning, 5> role_meanings = {{
     {"node-operator", "ACCEPTS reshares, imports and retirements for this node, as you do"},
     {"operator", "leads ceremonies from their client, and sees who is in each group"},
     {"auditor", "reads this node's whole ledger"},
-    {"acme", "brings orders as an ACME front end"},
+    {"acme", "submits orders as an ACME front end"},
 }};
 
 std::string format_counted(const std::vector<std::string>& items, const std::string& noun) {
@@ -517,7 +517,7 @@ Dismissed dismiss(const setup::Folder& now, const Dismissal& dismissal) {
       take_away(dismissal, person, found, out);
       note_change(now, person, out.changes);
       if (!out.changes.contains(person_path(name)))
-        out.done += name + " has nothing of that in " + person_path(name) + ".\n";
+        out.done += name + " has none of those in " + person_path(name) + ".\n";
       note_what_stays(now, dismissal.grants, name, out.left);
     } else {
       out.changes[person_path(name)] = std::nullopt;
@@ -530,7 +530,7 @@ Dismissed dismiss(const setup::Folder& now, const Dismissal& dismissal) {
       if (found.contains(item)) continue;
       out.left.push_back("no key or client of " + printable(joined(dismissal.names)) +
                          " in people.d is " + printable(item) +
-                         "; `quorate-node people DIR NAME` shows those that there are");
+                         "; `quorate-node people DIR NAME` lists them");
     }
   }
   return out;

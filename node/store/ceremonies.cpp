@@ -49,7 +49,7 @@ Result<CeremonyRow> read(const sql::Query& row) {
   ceremony.root = row.text(2);
   ceremony.not_after = row.number(3);
   const std::int64_t state = row.integer(4);
-  if (state < 1 || state > 5) return fail(Code::io, "a ceremony of no known state");
+  if (state < 1 || state > 5) return fail(Code::io, "a stored ceremony has an unknown state");
   ceremony.state = static_cast<CeremonyState>(state);
   QUORATE_TRY(ceremony.hello, decode_one(row.view(5)));
   ceremony.receive_keys = row.blob(6);

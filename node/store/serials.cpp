@@ -290,7 +290,7 @@ std::optional<std::string> Serials::update_packs() {
   const std::string reason = std::exchange(packs_, Done{}).error().message;
   Status rebuilt = serial_packs::remove(database_);
   if (rebuilt) rebuilt = serial_packs::update(database_, size_);
-  if (rebuilt) return "the cache of SSH serials is made anew: " + reason;
+  if (rebuilt) return "the cache of SSH serials was rebuilt: " + reason;
   return "the node goes on without its cache of SSH serials: " + rebuilt.error().message;
 }
 

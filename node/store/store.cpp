@@ -251,7 +251,7 @@ Status Store::check_shared() {
   }
   if (version < (is_postgres ? newest_layout : layout_version)) {
     return fail(Code::io, "the database says that it has layout " + std::to_string(version) +
-                              ", which no release wrote there; bring back the whole database");
+                              ", which no release wrote there; restore the whole database");
   }
   if (is_postgres) return check_postgres_tables(*database_);
   QUORATE_CHECK(check_tables(tables));
@@ -404,7 +404,7 @@ Status Store::check_tables(std::string_view sql) {
   for (const std::string& statement : statements(sql)) {
     QUORATE_TRY(const bool is_there, query.bind(1, statement).step());
     if (!is_there) {
-      return fail(Code::io, "a table of the database was changed; expected was " +
+      return fail(Code::io, "a table of the database was changed; expected " +
                                 statement.substr(0, statement.find('(')));
     }
     query.reset();

@@ -36,10 +36,10 @@ Status check_old_verdicts(sql::Database& database, std::uint64_t size,
     QUORATE_TRY(const bool has_row, old.step());
     if (!has_row) return Done{};
     const auto leaf = old.row().number(0);
-    if (leaf >= size) return answer_rewritten(leaf, "names no leaf");
+    if (leaf >= size) return answer_rewritten(leaf, "is beyond the end of the ledger");
     QUORATE_TRY(const Bytes ledger_record, record_of(leaf));
     if (ledger_record != old.row().blob(1))
-      return answer_rewritten(leaf, "is not the one that stands there");
+      return answer_rewritten(leaf, "does not match that leaf");
   }
 }
 
@@ -90,7 +90,7 @@ class ByIndex {
   }
   Result<Value*> at(std::int64_t index) const {
     if (index < 1 || index > std::ssize(values_))
-      return fail(Code::io, "the database answered for a key that was not asked for");
+      return fail(Code::io, "the database returned a key that was not queried");
     return values_[static_cast<std::size_t>(index - 1)];
   }
 
@@ -377,7 +377,7 @@ Status Verdicts::check_found(const Ahead& requests, const std::vector<std::uint6
     const auto& [not_after, request_id] = requests.requests[i];
     QUORATE_TRY(const auto found, leaves_of(not_after, request_id));
     if (!std::binary_search(found.begin(), found.end(), leaves[i]))
-      return answer_rewritten(leaves[i], "is not found by the request that stands there");
+      return answer_rewritten(leaves[i], "can't be found by that leaf's request id");
   }
   return Done{};
 }
@@ -403,11 +403,11 @@ Status Verdicts::check_all(std::uint64_t size, const RecordOf& record_of) {
     QUORATE_TRY(const bool has_row, answers.step());
     if (!has_row) return check_gathered();
     const auto leaf = answers.row().number(0);
-    if (leaf >= size) return answer_rewritten(leaf, "names no leaf");
+    if (leaf >= size) return answer_rewritten(leaf, "is beyond the end of the ledger");
     QUORATE_TRY(const Bytes ledger_record, record_of(leaf));
     const auto decoded = ledger::decode_record(ledger_record);
     const auto* verdict = decoded ? std::get_if<ledger::Verdict>(&decoded->body) : nullptr;
-    if (verdict == nullptr) return answer_rewritten(leaf, "is not the one that stands there");
+    if (verdict == nullptr) return answer_rewritten(leaf, "does not match that leaf");
     requests.requests.emplace_back(verdict->not_after, verdict->request_id);
     leaves.push_back(leaf);
     if (std::ssize(leaves) == batch_size) QUORATE_CHECK(check_gathered());

@@ -47,7 +47,7 @@ EarlyExit explain(const Level& level, const Level& last, const std::string& argu
   if (argument.size() > 1 && argument.starts_with('-')) {
     const std::string name = argument.substr(0, argument.find('='));
     if (find_option(describe(*last.app), name) != nullptr) {
-      return {exit_usage, name + " stands behind the command",
+      return {exit_usage, name + " must come after the command",
               "`" + last.name + " " + argument + "`, and the rest of the line"};
     }
     for (const Option& option : command.options) {
@@ -168,7 +168,7 @@ void complain(std::string_view program, std::string_view message) {
 int run_program(std::string_view program, int (*run)(int, char**), int argc, char** argv) {
   try {
     if (sodium_init() >= 0) return run(argc, argv);
-    complain(program, "libsodium does not start");
+    complain(program, "libsodium failed to initialise");
   } catch (const std::exception& error) {
     complain(program, std::string("internal error: ") + error.what());
   }

@@ -74,7 +74,7 @@ Status check_segments(std::string_view path) {
   for (std::size_t begin = 1; begin <= path.size();) {
     const std::size_t end = std::min(path.find('/', begin), path.size());
     const std::string_view segment = path.substr(begin, end - begin);
-    if (segment == "." || segment == "..") return refused("goes up or nowhere (`.`, `..`)");
+    if (segment == "." || segment == "..") return refused("has a `.` or `..` segment");
     if (segment.empty() && end != path.size()) return refused("has an empty part (`//`)");
     begin = end + 1;
   }
@@ -139,7 +139,7 @@ Result<Fields> parse_form(std::string_view text) {
     QUORATE_TRY(std::string value,
                 decode_part(equals == pair.size() ? "" : pair.substr(equals + 1)));
     if (!fields.try_emplace(name, std::move(value)).second) {
-      return fail(Code::malformed, "a form has a name twice");
+      return fail(Code::malformed, "a form has a duplicate field");
     }
   }
   return fields;
@@ -171,7 +171,7 @@ Result<Target> parse_target(std::string_view text, EscapedSlash slash) {
   const std::size_t question = text.find('?');
   const std::string_view raw = text.substr(0, question);
   if (raw.find_first_of(";\\") != raw.npos) {
-    return refused("has a semicolon or a backslash, which not all programs take for the same");
+    return refused("has a semicolon or a backslash, which programs interpret differently");
   }
   QUORATE_TRY(std::string path, percent_decode(raw));
   const bool has_slash = find_escaped_slash(raw) != raw.npos;
@@ -179,7 +179,8 @@ Result<Target> parse_target(std::string_view text, EscapedSlash slash) {
       has_escape(path)) {
     return refused("has an escaped slash, semicolon, backslash or escape");
   }
-  if (has_control(path) || !utf8::is_valid(path)) return refused("is not UTF-8 without controls");
+  if (has_control(path) || !utf8::is_valid(path))
+    return refused("is not UTF-8, or has control characters");
   QUORATE_CHECK(check_segments(path));  // as whoever decodes the slashes reads it
   if (has_slash) {
     QUORATE_TRY(path, decode_but_slashes(raw));

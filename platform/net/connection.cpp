@@ -308,18 +308,19 @@ void Connection::on_header(ErrorCode failed) {
     return refuse(400, "a request needs exactly one Host");
   }
   if (!has_one_framing(request_, message.version())) {
-    return refuse(400, "a body has one Content-Length, or in HTTP/1.1 Transfer-Encoding: chunked");
+    return refuse(400,
+                  "a body needs one Content-Length, or in HTTP/1.1 Transfer-Encoding: chunked");
   }
   request_.target = std::string(message.target());
   take_authority(request_);
   if (!is_made_of(request_.header("host").value_or(""), Letters::any_case, "-._~%:[]!$&'()*+,;="))
-    return refuse(400, "the Host is no name or address");
+    return refuse(400, "the Host is not a valid name or address");
   auto target = http::parse_target(request_.target, http::EscapedSlash::kept);
   if (!target && service_.takes_any_path(request_.target))
     target = http::Target{request_.target, ""};
   if (!target) {
     return refuse(target.error().code == Code::too_large ? 414 : 400,
-                  "the path is too long, or has more than one reading");
+                  "the path is too long or ambiguous");
   }
   request_.method = std::string(message.method_string());
   request_.path = target->path;

@@ -17,7 +17,7 @@ Unexpected<Error> unusable(const std::string& message) {
 Result<Tls> Tls::make(Pem pem) {
   using Context = boost::asio::ssl::context;
   SSL_CTX* const handle = SSL_CTX_new(TLS_server_method());
-  if (handle == nullptr) return fail(Code::internal, "OpenSSL does not start");
+  if (handle == nullptr) return fail(Code::internal, "OpenSSL failed to initialise");
   auto context = std::make_shared<Context>(handle);
   SSL_CTX_set_min_proto_version(handle, TLS1_2_VERSION);
   SSL_CTX_set_options(handle, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET | SSL_OP_NO_COMPRESSION);
@@ -35,7 +35,7 @@ Result<Tls> Tls::make(Pem pem) {
   context->use_private_key(boost::asio::buffer(pem.key.data(), pem.key.size()), Context::pem,
                            failed);
   if (failed || SSL_CTX_check_private_key(handle) != 1)
-    return unusable("the key is not the certificate's, is not in PEM, or has a passphrase");
+    return unusable("the key does not match the certificate, is not in PEM, or has a passphrase");
   return Tls(std::move(context));
 }
 

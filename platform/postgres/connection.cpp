@@ -150,8 +150,8 @@ Unexpected<Error> connection_error(const PGconn* handle, const Host& host) {
   if (is_about("does not support SSL")) return refused("set `ssl = on` at the server, for TLS");
   if (is_about("certificate") || is_about("private key") || is_about("channel binding")) {
     return refused(
-        "for TLS, `sslrootcert` must name the certificate of the server's CA, and the host must "
-        "be a name in the server's own");
+        "for TLS, `sslrootcert` must name the certificate of the server's CA, and the host must be "
+        "a name in the server's certificate");
   }
   return out_of_reach(host, reason);
 }
@@ -310,7 +310,7 @@ Result<Handle> dial(const Url& url, const Host& host, const Settings& settings,
     if (!first_failure) first_failure = handle.error();
   }
   if (first_failure) return Unexpected(*first_failure);
-  return out_of_reach(host, "its name has no address");
+  return out_of_reach(host, "its name does not resolve");
 }
 
 Result<std::unique_ptr<Connection>> start_session_at(const Url& url, const Host& host,
@@ -501,7 +501,7 @@ Unexpected<Error> Connection::lose(std::string reason) {
       if (ends_session(last.get())) farewell_ = message_of(last.get());
     }
     if (!farewell_.empty()) reason = farewell_;
-    if (reason.empty()) reason = "an answer came out of turn";
+    if (reason.empty()) reason = "unexpected response";
   }
   handle_.reset();
   loss_.message = "the connection to PostgreSQL at " + place_ + " was lost (" + reason + ")";

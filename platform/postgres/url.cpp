@@ -169,7 +169,7 @@ Result<std::vector<Host>> read_hosts(const Options& options) {
     if (host.port.empty()) host.port = "5432";
     if (whole_number<std::uint16_t>(host.port).value_or(0) == 0) return malformed_url();
     if (!host.address.empty() && !is_address(host.address))
-      return bad_url("has a `hostaddr` that is no IP address: give names as `host`");
+      return bad_url("has a `hostaddr` that is not an IP address: give names as `host`");
   }
   return hosts;
 }

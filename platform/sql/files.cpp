@@ -53,7 +53,7 @@ class RealFile final : public File {
           ::pread(descriptor_, out.data(), out.size(), static_cast<off_t>(offset));
       if (bytes_read < 0 && errno == EINTR) continue;
       if (bytes_read < 0) return failed_on(path_);
-      if (bytes_read == 0) return fail(Code::io, path_.string() + ": it ends early");
+      if (bytes_read == 0) return fail(Code::io, path_.string() + ": unexpected end of file");
       offset += static_cast<std::uint64_t>(bytes_read);
       out = out.subspan(static_cast<std::size_t>(bytes_read));
     }

@@ -393,7 +393,7 @@ Status Sqlite::move() {
   close();
   take_over(*moved);
   QUORATE_REACHED("database: moved to a new generation");
-  alarm("a write to the disk failed (" + reason_ + "); all was copied, and it goes on in " +
+  alarm("a write to the disk failed (" + reason_ + "); the database was copied, and is now in " +
         next.string() + ": check the disk");
   poison_.reset();
   failed_write_.clear();

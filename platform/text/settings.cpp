@@ -183,21 +183,21 @@ class Extent {
     if (c == '\n' || c == '=') is_behind_key_ = c == '=';
     if ((c == ']' || c == '}') && levels_ > 0) --levels_;
     if (c == '.' && ++dots_ == max_key_parts) {
-      return "a key or a section's name has at most " + std::to_string(max_key_parts) +
+      return "a key or a section's name may have at most " + std::to_string(max_key_parts) +
              " parts between dots; a text with dots needs quotes";
     }
     // The parser searches a list of all these tables whenever it meets one of them again.
     const bool begins_header = opens && levels_ == 0 && !is_behind_key_;
     if ((c == '.' || begins_header) && ++sections_ > max_section_count) {
-      return "a file has at most " + std::to_string(max_section_count) +
+      return "a file may have at most " + std::to_string(max_section_count) +
              " sections, and each dot in a name counts as one";
     }
     if (opens && ++levels_ > max_toml_levels) {
-      return "lists and tables are nested at most " + std::to_string(max_toml_levels) +
+      return "lists and tables may be nested at most " + std::to_string(max_toml_levels) +
              " levels deep";
     }
     if ((opens || c == '=' || c == ',') && ++values_ > max_values)
-      return "a file has at most " + std::to_string(max_values) + " values";
+      return "a file may have at most " + std::to_string(max_values) + " values";
     return std::nullopt;
   }
 
@@ -622,7 +622,7 @@ Result<Rate> Section::rate(std::string_view key) {
 Status Section::finish() const {
   for (const auto& [key, node] : *position_->table) {
     if (!position_->asked.contains(key.str())) {
-      return mistake(place(position_->file, settings::line_of(node)) + "nothing is called " +
+      return mistake(place(position_->file, settings::line_of(node)) + "there is no setting " +
                      in_backquotes(key.str()) + " here" + position_->likely_slip(key.str()));
     }
   }

@@ -38,13 +38,14 @@ Result<Evidence> read_evidence(ByteView bytes) {
   QUORATE_TRY(const ByteView jws, in.blob(jws_limit, "the JWS"));
   out.jwk = text_of(jwk);
   out.jws = text_of(jws);
-  QUORATE_TRY(const std::uint16_t count, in.count(stamps_limit, "the witnesses"));
+  QUORATE_TRY(const std::uint16_t count, in.count(stamps_limit, "the validating nodes"));
   if (count * out.order.terms.names.size() > results_limit)
-    return fail(Code::too_large, "it has more than 400 sightings");
+    return fail(Code::too_large, "it has more than 400 validation results");
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(NodeValidation validation, read_node_validation(in, out.order.terms));
     if (i > 0 && validation.node <= out.witnesses.back().node && !QUORATE_PLANTED(witness_twice))
-      return fail(Code::malformed, "the witnesses ascend by their keys, each once");
+      return fail(Code::malformed,
+                  "the validating nodes must be sorted by key, without duplicates");
     out.witnesses.push_back(std::move(validation));
   }
   QUORATE_CHECK(in.finish("the evidence"));
@@ -60,11 +61,11 @@ void write_seen(encoding::Writer& out, const Seen& seen) {
 Result<Seen> read_seen(encoding::Reader& in) {
   QUORATE_TRY(const std::uint8_t code, in.u8("a sighting's method"));
   const std::optional<Method> method = method_of_number(code);
-  if (!method) return fail(Code::malformed, "there is no method " + std::to_string(code));
+  if (!method) return fail(Code::malformed, "unknown validation method " + std::to_string(code));
   QUORATE_TRY(const std::uint64_t time_s, in.u64("a sighting's time"));
   QUORATE_TRY(const ByteView address, in.blob(16, "a sighting's address"));
   if (!address.empty() && address.size() != 4 && address.size() != 16)
-    return fail(Code::malformed, "a sighting's address has 4, 16 or no bytes");
+    return fail(Code::malformed, "a validation result's address must have 0, 4 or 16 bytes");
   return Seen{*method, time_s, Bytes(address.begin(), address.end())};
 }
 
@@ -108,7 +109,7 @@ Result<Evidence> evidence_in(const statement::Request& request) {
                        plain_kind(statement::Kind{request.statement[1]}) == statement::Kind::x509;
   if (!is_leaf || request.evidence.size() != 1 || !has_acme(request)) {
     return fail(Code::evidence_malformed,
-                "ACME evidence stands alone, and under the statement of an X.509 leaf");
+                "ACME evidence must be the only evidence, and is only valid for an X.509 leaf");
   }
   return decode_evidence(request.evidence.front().data);
 }
@@ -130,9 +131,10 @@ Status verify_validation_results(const Evidence& evidence) {
     const Result<ed25519::Point> node = ed25519::Point::parse(validation.node);
     for (std::size_t index = 0; index < validation.results.size(); ++index) {
       if (node && is_validation_result(*node, id, index, validation.results[index])) continue;
-      return fail(Code::signature_invalid, "the witness " + to_hex(validation.node) +
-                                               " did not sign its sighting of the name at place " +
-                                               std::to_string(index) + " of this order");
+      return fail(Code::signature_invalid,
+                  "the node " + to_hex(validation.node) +
+                      " did not sign its validation result for the name at index " +
+                      std::to_string(index) + " of this order");
     }
   }
   return Done{};
@@ -176,13 +178,14 @@ Result<ValidationResult> verify_validation_result(const encoding::Signed& answer
                                                   const ed25519::Point& node, const OrderId& id,
                                                   std::size_t index) {
   encoding::Reader in(answer.body);
-  QUORATE_CHECK(in.raw(id.size() + 1, "a sighting's order and place"));
+  QUORATE_CHECK(in.raw(id.size() + 1, "a validation result's order and index"));
   ValidationResult out{{}, answer.signature};
   QUORATE_TRY(out.seen, read_seen(in));
-  QUORATE_CHECK(in.finish("the sighting"));
+  QUORATE_CHECK(in.finish("the validation result"));
   if (answer.body != result_body(id, index, out.seen) ||
       !is_validation_result(node, id, index, out))
-    return fail(Code::signature_invalid, "the node did not sign this sighting for this name");
+    return fail(Code::signature_invalid,
+                "the node did not sign this validation result for this name");
   return out;
 }
 
@@ -207,7 +210,7 @@ Bytes encode(const ValidationResult& result) {
 Result<ValidationResult> decode_result(ByteView bytes) {
   encoding::Reader in(bytes);
   QUORATE_TRY(ValidationResult out, read_validation_result(in));
-  QUORATE_CHECK(in.finish("the sighting"));
+  QUORATE_CHECK(in.finish("the validation result"));
   return out;
 }
 

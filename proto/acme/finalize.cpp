@@ -40,7 +40,8 @@ Result<Bytes> csr_in_payload(std::string_view payload) {
   if (members.contains("resource") && members["resource"] == "new-cert") members.erase("resource");
   const auto csr = members.find("csr");
   if (members.size() != 1 || csr == members.end() || !csr->is_string())
-    return misfit("the payload of a finalize request has the text `csr`, and no other member");
+    return misfit(
+        "the payload of a finalize request must have the string `csr`, and no other member");
   return jose::from_any_base64(csr->get_ref<const std::string&>(), "the CSR");
 }
 
@@ -86,10 +87,10 @@ Result<statement::Statement> check_finalize(const Order& order, std::string_view
                                             std::string_view jws) {
   QUORATE_TRY(const AccountKey key, as_misfit(AccountKey::decode(jwk)));
   if (key.account() != order.terms.account && !QUORATE_PLANTED(jwk_unchecked))
-    return misfit("the key that finalizes is not that of the account that ordered");
+    return misfit("the finalize request is not signed by the account that placed the order");
   if (const std::size_t max_size = jws_capacity(order.terms); jws.size() > max_size) {
     return misfit("the finalize request has more than the " + std::to_string(max_size) +
-                  " bytes that this order allows: leave out what the CSR has beside key and names");
+                  " bytes that this order allows: put only the key and the names into the CSR");
   }
   QUORATE_TRY(const jose::Jws request, key.open(jws));
 
@@ -111,7 +112,7 @@ Status check_request(const Evidence& evidence, ByteView statement) {
   QUORATE_TRY(const auto follows, check_finalize(evidence.order, evidence.jwk, evidence.jws));
   if (QUORATE_PLANTED(statement_not_rebuilt)) return Done{};
   if (!std::ranges::equal(statement::encode(follows), statement))
-    return misfit("the statement is not the one that follows from the order and the CSR");
+    return misfit("the statement does not match the order and the CSR");
   return Done{};
 }
 

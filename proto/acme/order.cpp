@@ -29,17 +29,17 @@ bool sorts_before(const Name& a, const Name& b) {
 // What an order asks of a well-formed name. Returns the rule that is broken, or nothing.
 std::string_view broken_rule_of_orders(const Name& name) {
   if (name.type == NameType::address) return "";
-  if (name.type != NameType::host) return "an order has only hosts and addresses";
+  if (name.type != NameType::host) return "an order may have only hosts and addresses";
   const std::string_view host = text_of(name.value);
   const auto dots = static_cast<std::size_t>(std::ranges::count(host, '.'));
-  return dots < labels_limit ? "" : "a host has at most 10 labels";
+  return dots < labels_limit ? "" : "a host may have at most 10 labels";
 }
 
 // Mistakes that the general rule for hosts would not make clear.
 std::string_view usual_mistake(std::string_view value) {
   if (!is_printable(value))
-    return "an identifier is printable ASCII: an international name is written with `xn--`";
-  return value.ends_with('.') ? "an identifier has no dot at its end" : "";
+    return "an identifier must be printable ASCII: write an international name with `xn--`";
+  return value.ends_with('.') ? "an identifier must have no dot at its end" : "";
 }
 
 std::string common_name_for(const OrderParams& params, const std::string& of_csr) {
@@ -83,13 +83,13 @@ Result<Order> decode_order(ByteView bytes) {
   QUORATE_TRY(const ByteView terms, in.blob(terms_limit, "the terms"));
   QUORATE_TRY(out.terms, decode_terms(terms));
   QUORATE_TRY(const std::uint16_t count, in.count(stamps_limit, "the stamps"));
-  if (count == 0) return fail(Code::malformed, "an order has at least one stamp");
+  if (count == 0) return fail(Code::malformed, "an order needs at least one stamp");
   for (std::uint16_t i = 0; i < count; ++i) {
     Stamp stamp{};
     QUORATE_TRY(stamp.node, in.array<32>("a stamp's node"));
     QUORATE_TRY(stamp.signature, in.array<64>("a stamp"));
     if (i > 0 && stamp.node <= out.stamps.back().node)
-      return fail(Code::malformed, "the stamps ascend by their nodes' keys, each once");
+      return fail(Code::malformed, "the stamps must be sorted by node key, without duplicates");
     out.stamps.push_back(stamp);
   }
   QUORATE_CHECK(in.finish("the order"));
@@ -121,9 +121,9 @@ ByteArray<32> proof_digest(std::string_view proof) { return encoding::sha256({by
 
 Result<Name> name_of_identifier(std::string_view type, std::string_view value) {
   if (type != "dns" && type != "ip")
-    return fail(Code::unknown_kind, "an identifier has the type `dns` or `ip`");
+    return fail(Code::unknown_kind, "an identifier must have the type `dns` or `ip`");
   if (value.size() > max_identifier_length)
-    return fail(Code::name_not_allowed, "an identifier has at most 253 characters");
+    return fail(Code::name_not_allowed, "an identifier may have at most 253 characters");
   const auto breaks = [&](std::string_view rule) {
     return fail(Code::name_not_allowed, "`" + printable(value) + "`: " + std::string(rule));
   };
@@ -132,8 +132,8 @@ Result<Name> name_of_identifier(std::string_view type, std::string_view value) {
   const bool is_address = read && read->type == NameType::address;
   if (type == "ip" && !is_address)
     return breaks(
-        "an identifier of the type `ip` is one IPv4 or IPv6 address, not one within the other");
-  if (type == "dns" && is_address) return breaks("an address takes an identifier of the type `ip`");
+        "an identifier of the type `ip` must be one IPv4 or IPv6 address, and not IPv4-mapped");
+  if (type == "dns" && is_address) return breaks("an address needs an identifier of the type `ip`");
   if (!read) return fail(Code::name_not_allowed, read.error().message);
   if (const std::string_view rule = broken_rule_of_orders(*read); !rule.empty())
     return breaks(rule);
@@ -147,7 +147,7 @@ std::vector<Name> in_order(std::vector<Name> names) {
 }
 
 Status check_names(const std::vector<Name>& names) {
-  if (names.empty()) return fail(Code::malformed, "an order has at least one name");
+  if (names.empty()) return fail(Code::malformed, "an order needs at least one name");
   QUORATE_CHECK(x509::check_form(names));
   std::size_t size = 0;
   for (const Name& name : names) {
@@ -156,22 +156,23 @@ Status check_names(const std::vector<Name>& names) {
     size += name.value.size();
   }
   if (size > names_size_limit)
-    return fail(Code::too_large, "the names of an order have at most 12,000 bytes together");
+    return fail(Code::too_large, "the names of an order may have at most 12,000 bytes together");
   if (!std::is_sorted(names.begin(), names.end(), sorts_before))
-    return fail(Code::malformed, "the names of an order ascend by tag and bytes");
+    return fail(Code::malformed, "the names of an order must be sorted by tag and bytes");
   return Done{};
 }
 
 Status check_form(const OrderParams& params) {
   if (!encoding::is_name(params.root) || !encoding::is_name(params.profile))
-    return fail(Code::malformed, "an order names a root and a profile");
+    return fail(Code::malformed, "an order must name a root and a profile");
   if (params.opened < backdating_s || params.opened > statement::last_second ||
       params.valid_before > statement::last_second)
-    return fail(Code::malformed, "the times of an order lie within the years 1970 to 9999");
+    return fail(Code::malformed, "the times of an order must lie within the years 1970 to 9999");
   if (params.valid_before < params.opened + shortest_validity_s)
-    return fail(Code::malformed, "the certificate of an order lasts for at least 600 seconds");
+    return fail(Code::malformed,
+                "the certificate of an order must be valid for at least 600 seconds");
   if (params.usages != x509::Usages::server && params.usages != x509::Usages::both)
-    return fail(Code::malformed, "an order is for a server, or for a server and a client");
+    return fail(Code::malformed, "an order must be for a server, or for a server and a client");
   return check_names(params.names);
 }
 
@@ -180,7 +181,7 @@ Result<OrderParams> decode_terms(ByteView bytes) {
   encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version of the terms"));
   if (version != 1 && version != 2)
-    return fail(Code::malformed, "there are no terms of version " + std::to_string(version));
+    return fail(Code::malformed, "unknown order version " + std::to_string(version));
   OrderParams out;
   out.has_common_name = version == 2;
   QUORATE_TRY(out.root_id, in.array<32>("the root id"));
@@ -287,7 +288,7 @@ Result<AccountKey> AccountKey::parse(std::string_view jwk) {
   if (!key) return fail(Code::key_not_allowed, key.error().message);
   if (!*key) {
     return fail(Code::key_not_allowed,
-                "the key is no signing key of the types RSA, P-256, P-384, P-521 and Ed25519");
+                "the key is not an RSA, P-256, P-384, P-521 or Ed25519 signing key");
   }
   auto in_statements = ssh::PublicKey::parse((*key)->ssh_blob());
   if (!in_statements) return fail(Code::key_not_allowed, in_statements.error().message);
@@ -321,10 +322,10 @@ Status AccountKey::verify(const jose::Jws& jws) const {
 }
 
 Result<AccountKey> AccountKey::decode(std::string_view jwk) {
-  if (jwk.size() > jwk_limit) return fail(Code::malformed, "the JWK is longer than any key's");
+  if (jwk.size() > jwk_limit) return fail(Code::malformed, "the JWK is too long");
   QUORATE_TRY(AccountKey key, parse(jwk));
   if (key.jwk() != jwk)
-    return fail(Code::malformed, "the JWK is not the text that RFC 7638 hashes");
+    return fail(Code::malformed, "the JWK is not in the canonical form of RFC 7638");
   return key;
 }
 

@@ -61,13 +61,13 @@ Result<Endpoint> read_endpoint(encoding::Reader& in) {
   QUORATE_TRY(const ByteView address, in.blob(16, "an address"));
   QUORATE_TRY(const std::uint16_t port, in.u16("a port"));
   if ((address.size() != 4 && address.size() != 16) || port == 0)
-    return fail(Code::malformed, "an address has 4 or 16 bytes, and a port is not 0");
+    return fail(Code::malformed, "an address must have 4 or 16 bytes, and a port must not be 0");
   return Endpoint{Bytes(address.begin(), address.end()), port};
 }
 
 Result<std::string> read_dns_name(encoding::Reader& in) {
   QUORATE_TRY(std::string name, in.text(name_limit, "a name"));
-  if (!is_dns_name(name)) return fail(Code::malformed, "`" + name + "` is no DNS name");
+  if (!is_dns_name(name)) return fail(Code::malformed, "`" + name + "` is not a DNS name");
   return name;
 }
 
@@ -82,7 +82,7 @@ Result<Zone> read_zone(encoding::Reader& in) {
 Result<std::string> read_closed(encoding::Reader& in) {
   QUORATE_TRY(std::string network, in.text(network_limit, "a network"));
   if (network.empty() || !is_made_of(network, Letters::lower_case, ".:/"))
-    return fail(Code::malformed, "`" + network + "` is no network");
+    return fail(Code::malformed, "`" + network + "` is not a network");
   return network;
 }
 
@@ -93,14 +93,14 @@ Result<Query> read_query(encoding::Reader& in) {
   query.type = RecordType{type};
   if (query.type != RecordType::a && query.type != RecordType::aaaa &&
       query.type != RecordType::txt && query.type != RecordType::caa)
-    return fail(Code::malformed, "the record type is A, AAAA, TXT or CAA");
+    return fail(Code::malformed, "the record type must be A, AAAA, TXT or CAA");
   DnsSettings& dns = query.dns;
   QUORATE_TRY(dns.resolvers, read_each(in, servers_limit, "the resolvers", read_endpoint));
   QUORATE_TRY(dns.zones, read_each(in, zones_limit, "the zones", read_zone));
   QUORATE_TRY(const ByteView anchors, in.blob(anchors_limit, "the anchors"));
   dns.anchors = text_of(anchors);
   if (!std::ranges::all_of(dns.anchors, [](char c) { return is_printable(c) || c == '\n'; }))
-    return fail(Code::malformed, "the anchors are lines of printable ASCII");
+    return fail(Code::malformed, "the anchors must be lines of printable ASCII");
   QUORATE_TRY(dns.unsigned_zones, read_each(in, unsigned_limit, "unsigned zones", read_dns_name));
   QUORATE_TRY(query.closed, read_each(in, closed_limit, "the closed networks", read_closed));
   return query;
@@ -109,17 +109,18 @@ Result<Query> read_query(encoding::Reader& in) {
 Result<Get> read_get(encoding::Reader& in) {
   Get get{};
   QUORATE_TRY(get.to, read_endpoint(in));
-  QUORATE_TRY(const std::uint8_t is_tls, in.u8("the choice of TLS"));
-  if (is_tls > 1) return fail(Code::malformed, "the choice of TLS is 0 or 1");
+  QUORATE_TRY(const std::uint8_t is_tls, in.u8("the TLS flag"));
+  if (is_tls > 1) return fail(Code::malformed, "the TLS flag must be 0 or 1");
   get.is_tls = is_tls == 1;
   QUORATE_TRY(get.host, in.text(name_limit, "the host"));
   const bool is_ipv6 = get.host.starts_with('[') && get.host.ends_with(']') &&
                        get.host.find_first_not_of("0123456789abcdef:.", 1) == get.host.size() - 1;
   if (!is_ipv6 && !is_dns_name(get.host))
-    return fail(Code::malformed, "`" + get.host + "` is no host");
+    return fail(Code::malformed, "`" + get.host + "` is not a host");
   QUORATE_TRY(get.path, in.text(path_limit, "the path"));
   if (!get.path.starts_with('/') || !is_made_of(get.path, Letters::any_case, "/._-"))
-    return fail(Code::malformed, "a path begins with /, and has letters, digits and /._-");
+    return fail(Code::malformed,
+                "a path must begin with /, and have only letters, digits and /._-");
   return get;
 }
 
@@ -183,7 +184,7 @@ Result<std::string> read_string(encoding::Reader& in, std::size_t limit, std::st
 Result<Bytes> read_address(encoding::Reader& in) {
   QUORATE_TRY(const ByteView address, in.blob(16, "an address"));
   if (address.size() != 4 && address.size() != 16)
-    return fail(Code::malformed, "an address has 4 or 16 bytes");
+    return fail(Code::malformed, "an address must have 4 or 16 bytes");
   return Bytes(address.begin(), address.end());
 }
 
@@ -217,7 +218,7 @@ Result<Answer> read_page(encoding::Reader& in) {
   Page page{};
   QUORATE_TRY(page.status, in.u16("the status"));
   if (page.status < 100 || page.status > 999)
-    return fail(Code::malformed, "a status is 100 to 999");
+    return fail(Code::malformed, "a status must be 100 to 999");
   QUORATE_TRY(page.location, read_string(in, header_limit, "the location"));
   QUORATE_TRY(page.body, read_string(in, body_limit, "the body"));
   return Answer(std::move(page));
@@ -228,7 +229,7 @@ Result<Answer> read_presented(encoding::Reader& in) {
   QUORATE_TRY(presented.alpn, read_string(in, tag_limit, "the protocol"));
   QUORATE_TRY(presented.names, read_each(in, records_limit, "the names", read_alt_name));
   QUORATE_TRY(const std::uint8_t mark, in.u8("the extension's mark"));
-  if (mark > 2) return fail(Code::malformed, "the extension's mark is 0, 1 or 2");
+  if (mark > 2) return fail(Code::malformed, "the extension's mark must be 0, 1 or 2");
   if (mark != 0) {
     QUORATE_TRY(const ByteView value, in.blob(message_limit, "the extension"));
     presented.extension = AcmeExtension{mark == 2, Bytes(value.begin(), value.end())};
@@ -331,14 +332,14 @@ Bytes encode(const Probe& probe) {
 }
 
 Result<Probe> decode_probe(ByteView bytes) {
-  if (bytes.size() > message_limit) return fail(Code::too_large, "a probe has at most 64 KiB");
+  if (bytes.size() > message_limit) return fail(Code::too_large, "a probe may have at most 64 KiB");
   encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version"));
   if (version != probe_version) return fail(Code::malformed, "the probe's version is not 1");
   Probe probe{Query{}, 0};
   QUORATE_TRY(probe.timeout_ms, in.u32("the timeout"));
   if (probe.timeout_ms == 0 || probe.timeout_ms > max_timeout_ms)
-    return fail(Code::malformed, "a probe's timeout is 1 to 10,000 ms");
+    return fail(Code::malformed, "a probe's timeout must be 1 to 10,000 ms");
   QUORATE_TRY(const std::uint8_t kind, in.u8("the probe's kind"));
   if (ProbeKind{kind} == ProbeKind::query) {
     QUORATE_TRY(probe.what, read_query(in));
@@ -371,7 +372,8 @@ Bytes encode(const Answer& answer) {
 }
 
 Result<Answer> decode_answer(ByteView bytes) {
-  if (bytes.size() > message_limit) return fail(Code::too_large, "an answer has at most 64 KiB");
+  if (bytes.size() > message_limit)
+    return fail(Code::too_large, "a response may have at most 64 KiB");
   encoding::Reader in(bytes);
   QUORATE_TRY(Answer answer, read_body(in));
   QUORATE_CHECK(in.finish("the answer"));

@@ -19,11 +19,11 @@ constexpr std::array<std::uint8_t, 6> holders_reasons = {0, 1, 3, 4, 5, 9};
 Result<std::uint8_t> reason_in(const nlohmann::json& payload) {
   const auto reason = payload.find("reason");
   if (reason == payload.end() || reason->is_null()) return std::uint8_t{0};
-  if (!reason->is_number_integer()) return fail(Code::malformed, "`reason` is no whole number");
+  if (!reason->is_number_integer()) return fail(Code::malformed, "`reason` is not an integer");
   for (const std::uint8_t allowed_reason : holders_reasons) {
     if (*reason == allowed_reason) return allowed_reason;
   }
-  return fail(Code::field_not_allowed, "the reason for a revocation is 0, 1, 3, 4, 5 or 9");
+  return fail(Code::field_not_allowed, "the reason for a revocation must be 0, 1, 3, 4, 5 or 9");
 }
 
 // An imported CA may have signed with another hash than a quorum does.
@@ -88,8 +88,7 @@ Result<RevocationRequest> decode_revocation(ByteView bytes) {
   encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the revocation request's version"));
   if (version != 1 && version != 2) {
-    return fail(Code::malformed,
-                "there is no revocation request of version " + std::to_string(version));
+    return fail(Code::malformed, "unknown revocation request version " + std::to_string(version));
   }
   QUORATE_TRY(const ByteView jwk, in.blob(jwk_limit, "the JWK"));
   QUORATE_TRY(const ByteView jws, in.blob(jws_limit, "the JWS"));
@@ -97,7 +96,7 @@ Result<RevocationRequest> decode_revocation(ByteView bytes) {
   std::vector<KeyChange> changes;
   if (version == 2) {
     QUORATE_TRY(const std::uint16_t count, in.count(key_changes_limit, "the changes of key"));
-    if (count == 0) return fail(Code::malformed, "version 2 has a change of key");
+    if (count == 0) return fail(Code::malformed, "version 2 needs at least one key change");
     while (changes.size() < count) {
       QUORATE_TRY(const ByteView old, in.blob(jwk_limit, "an old JWK"));
       QUORATE_TRY(const ByteView change, in.blob(key_change_limit, "a change of key"));
@@ -117,8 +116,8 @@ Result<Revocation> read_revocation(std::string_view payload) {
   if (certificate == members.end() || !certificate->is_string() ||
       members.size() != 1 + members.count("reason")) {
     return fail(Code::malformed,
-                "the payload of a revocation has the text `certificate`, perhaps `reason`, and no "
-                "other member");
+                "the payload of a revocation must have the string `certificate`, optionally "
+                "`reason`, and no other member");
   }
   Revocation out;
   QUORATE_TRY(out.der,
@@ -133,7 +132,7 @@ Result<Revocation> read_revocation(std::string_view payload) {
 Result<Revocation> check_revocation(const RevocationRequest& request, const std::string& root,
                                     const x509::Issuer& issuer, std::uint64_t now_s) {
   if (!request.profile.empty() && !encoding::is_name(request.profile))
-    return fail(Code::malformed, "the profile of the revocation request is no name");
+    return fail(Code::malformed, "the profile of the revocation request is not a valid name");
   const Result<AccountKey> key = AccountKey::decode(request.jwk);
   if (!key) return fail(Code::malformed, key.error().message);
   QUORATE_TRY(const jose::Jws jws, key->open(request.jws));
@@ -147,7 +146,8 @@ Result<Revocation> check_revocation(const RevocationRequest& request, const std:
     return fail(Code::unknown_root, "the root " + root + " did not sign this certificate");
   const Result<x509::DeclaredFields> fields = x509::read_fields(revocation.der);
   if (!fields || !is_for_tls(*fields) || certificate.key == issuer.key)
-    return fail(Code::requester_not_allowed, "the certificate is no server's or client's");
+    return fail(Code::requester_not_allowed,
+                "the certificate is not a server or client certificate");
   if (now_s >= certificate.validity.valid_before)
     return fail(Code::expired, "the certificate has expired");
 

@@ -25,7 +25,7 @@ Unexpected<Error> no_proof(const std::string& reason) {
 Result<std::string> text_of_member(const json& object, const char* name) {
   const auto found = object.find(name);
   if (found == object.end() || !found->is_string()) {
-    return no_proof("has no text `" + std::string(name) + "`");
+    return no_proof("has no string `" + std::string(name) + "`");
   }
   return found->get_ref<const std::string&>();
 }
@@ -50,19 +50,19 @@ Result<Proof> split(std::string_view text) {
 // The key comes with the proof, and that is right here: what it is worth says `cnf`.
 Result<std::string> check_signature(const Proof& proof) {
   QUORATE_TRY(const std::string type, text_of_member(proof.header, "typ"));
-  if (type != "dpop+jwt") return no_proof("has another `typ` than dpop+jwt");
+  if (type != "dpop+jwt") return no_proof("has a `typ` other than dpop+jwt");
   QUORATE_TRY(const std::string named, text_of_member(proof.header, "alg"));
   const auto algorithm = jose::algorithm_of(named);
   if (!algorithm) return no_proof("has an `alg` that is not for signatures by a public key");
   if (proof.header.contains("crit")) return no_proof("has `crit`");
   const auto jwk = proof.header.find("jwk");
-  if (jwk == proof.header.end()) return no_proof("brings no `jwk`");
-  if (jwk->is_object() && jwk->contains("d")) return no_proof("brings a private key");
+  if (jwk == proof.header.end()) return no_proof("has no `jwk`");
+  if (jwk->is_object() && jwk->contains("d")) return no_proof("contains a private key");
   // Anybody may bring a key, and a longer one would cost more than the answer is worth.
   const auto modulus = jwk->find("n");
   if (modulus != jwk->end() && modulus->is_string() &&
       modulus->get_ref<const std::string&>().size() > longest_modulus) {
-    return no_proof("brings an RSA key of more than 4096 bits");
+    return no_proof("has an RSA key of more than 4096 bits");
   }
   QUORATE_TRY(std::string thumbprint, jwk_thumbprint(*jwk));
   QUORATE_TRY(const auto key, jose::PublicKey::parse(*jwk));
@@ -86,7 +86,7 @@ Result<std::uint64_t> second_of(const json& claims) {
 
 Status check_time(std::uint64_t issued_s, std::uint64_t now_s) {
   if (issued_s > now_s && issued_s - now_s > dpop_lifetime_s) {
-    return fail(Code::not_yet, "the DPoP proof is of a time to come");
+    return fail(Code::not_yet, "the DPoP proof is dated in the future");
   }
   if (now_s > issued_s && now_s - issued_s > dpop_lifetime_s) {
     return fail(Code::expired, "the DPoP proof was made more than a minute ago");
@@ -170,7 +170,8 @@ Result<DpopProof> verify_dpop(std::string_view text, const DpopRequest& request)
   QUORATE_TRY(const Proof proof, split(text));
   QUORATE_TRY(std::string jkt, check_signature(proof));
   QUORATE_TRY(std::string jti, text_of_member(proof.claims, "jti"));
-  if (jti.empty() || jti.size() > dpop_jti_limit) return no_proof("has a `jti` of another length");
+  if (jti.empty() || jti.size() > dpop_jti_limit)
+    return no_proof("has a `jti` that is empty or too long");
   QUORATE_CHECK(check_binding(proof.claims, request));
   QUORATE_TRY(const std::uint64_t issued_s, second_of(proof.claims));
   QUORATE_CHECK(check_time(issued_s, request.now_s));

@@ -23,7 +23,7 @@ std::string thumbprint(ByteView bytes) { return to_base64url(encoding::sha256({b
 
 Result<std::string> jwk_thumbprint(const json& jwk) {
   QUORATE_TRY(const auto key, jose::PublicKey::parse(jwk));
-  if (!key) return fail(Code::malformed, "the JWK is of a type that does not sign here");
+  if (!key) return fail(Code::malformed, "the JWK is not a supported signing key");
   return key->thumbprint();
 }
 
@@ -66,14 +66,14 @@ std::optional<std::size_t> end_of_pair(std::string_view text) {
 
 Unexpected<Error> of_several_hops() {
   return no_certificate(
-      "is not one alone, but among those of several hops: have Envoy overwrite the header "
+      "is mixed with those of several hops: have Envoy overwrite the header "
       "(forward_client_cert_details: SANITIZE_SET)");
 }
 
 Status check_one_hop(std::string_view text) {
   for (;;) {
     const std::optional<std::size_t> end = end_of_pair(text);
-    if (!end) return no_certificate("has a quote that does not end where its value does");
+    if (!end) return no_certificate("has a badly quoted value");
     if (*end == text.size()) return Done{};
     if (text[*end] == ',') return of_several_hops();
     text.remove_prefix(*end + 1);
@@ -132,7 +132,8 @@ Result<Bytes> forwarded_certificate(std::string_view forwarded) {
     const std::size_t end = text->find(end_line, begin);
     const bool has_more =
         end != std::string::npos && text->find("-----", end + end_line.size()) != std::string::npos;
-    if (end == std::string::npos || has_more) return no_certificate("is not one alone");
+    if (end == std::string::npos || has_more)
+      return no_certificate("is not exactly one certificate");
     text = text->substr(begin + begin_line.size(), end - begin - begin_line.size());
   }
   std::erase_if(*text, is_blank);

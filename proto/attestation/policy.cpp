@@ -137,8 +137,8 @@ Status read_key(Section& section, TrustRoot& root) {
 Status read_provider(Section& section, const ReadFile& read, TrustRoot& root) {
   QUORATE_TRY(root.issuer, section.text("issuer"));
   QUORATE_TRY(root.audience, section.text("audience"));
-  if (root.issuer.empty()) return section.expected("issuer", "what the claim `iss` says");
-  if (root.audience.empty()) return section.expected("audience", "what the claim `aud` says");
+  if (root.issuer.empty()) return section.expected("issuer", "the value of the claim `iss`");
+  if (root.audience.empty()) return section.expected("audience", "the value of the claim `aud`");
   QUORATE_TRY(const std::string file, section.text("jwks"));
   auto jwks = read(file);
   if (!jwks)
@@ -211,8 +211,7 @@ Result<PolicyReader> PolicyReader::open(std::string_view text, const std::string
 }
 
 Unexpected<Error> PolicyReader::wrong_rule(const std::string& problem) const {
-  return require_.expected("rule",
-                           "a rule that the roots can meet, and no fewer (" + problem + ")");
+  return require_.expected("rule", "a valid rule over distinct roots (" + problem + ")");
 }
 
 Status PolicyReader::read_require() {
@@ -313,7 +312,8 @@ Status PolicyReader::check_keys() const {
       if (is_taken(*issuer)) other = issuer->second;
     }
     if (!other.empty()) {
-      return wrong_rule(other + " and " + root.trust.name + " have one key, and are one root");
+      return wrong_rule(other + " and " + root.trust.name +
+                        " have the same key, so they are one root");
     }
   }
   return Done{};

@@ -204,10 +204,11 @@ void note_leaning(const Policy& policy, const std::vector<SoleIssuer>& leans,
                   std::vector<std::string>& notes) {
   for (const SoleIssuer& dependency : leans) {
     const Root* provider = provider_of(policy, dependency.issuer);
-    notes.push_back(dependency.root + " believes the tokens of " +
-                    (provider == nullptr
-                         ? dependency.issuer + ", and falls with it."
-                         : provider->trust.name + ", and falls with it: the two count as one."));
+    notes.push_back(
+        dependency.root + " trusts the tokens of " +
+        (provider == nullptr
+             ? dependency.issuer + ", and is compromised if that is."
+             : provider->trust.name + ", and is compromised if that is: the two count as one."));
   }
 }
 
@@ -280,7 +281,7 @@ std::string format_browsers(const Provider& provider, const Policy& policy) {
            "else.\n";
   }
   return "browsers: nobody gets in by a login with " + provider.name +
-         ". The policy wants roots that take more than its token.\n";
+         ". The policy requires roots that need more than its token.\n";
 }
 
 Lint lint(const Policy& policy, const std::vector<SoleIssuer>& leans) {

@@ -78,7 +78,7 @@ Result<StoredLists::Taken> StoredLists::take(const Envelope& envelope) {
       newest_, [&](const Envelope& known) { return known.payload == envelope.payload; });
   if (is_known) return Taken::known;
   if (newest_.size() >= of_one_number_limit) {
-    return fail(Code::field_not_allowed, "number: too many lists of one number");
+    return fail(Code::field_not_allowed, "number: too many lists have the same number");
   }
   list_ = list.list;
   number_ = list.number;

@@ -20,7 +20,7 @@ bool Site::is_at(std::string_view header) const {
 Result<Site> parse_site(std::string_view url) {
   const auto refuse = [&] {
     return fail(Code::usage, "`" + printable(url) +
-                                 "` is no site: expected https://HOST, https://HOST:PORT or "
+                                 "` is not a site: expected https://HOST, https://HOST:PORT or "
                                  "ssh://HOST, in ASCII and without a path (http only on loopback)");
   };
   const std::string text = in_lower_case(url);

@@ -100,7 +100,7 @@ Result<const TrustChain::Link*> TrustChain::trusted(std::uint64_t now_s) const {
   if (split_) return is_split();
   if (links_.empty()) {
     return fail(Code::configuration,
-                "no trust bundle was taken yet; the first one is " + to_hex(first_));
+                "no trust bundle has been accepted yet; the first one is " + to_hex(first_));
   }
   const Link& newest = links_.back();
   if (now_s >= newest.contents.expires) {

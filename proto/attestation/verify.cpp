@@ -167,7 +167,7 @@ Verdict Steps::check_audience() {
   if (!is_for_us) return Denial{Reason::audience, "it is meant for other gateways"};
   // Two gateways with two memories would each let it in once.
   if (policy_.use() == Use::single && access().aud.size() != 1) {
-    return Denial{Reason::audience, "what may be used once must be for one gateway alone"};
+    return Denial{Reason::audience, "a single-use attestation must name exactly one gateway"};
   }
   return std::nullopt;
 }
@@ -175,9 +175,10 @@ Verdict Steps::check_audience() {
 Verdict Steps::check_times() {
   // parse_canonical() accepts no number that could make these sums wrap.
   const std::uint64_t begin = std::max(access().nbf, access().iat);
-  if (now_ + skew_ < begin) return Denial{Reason::not_yet, "it begins at " + to_string(begin)};
+  if (now_ + skew_ < begin)
+    return Denial{Reason::not_yet, "it is not valid before " + to_string(begin)};
   if (now_ >= access().exp + skew_) {
-    return Denial{Reason::expired, "it ended at " + to_string(access().exp)};
+    return Denial{Reason::expired, "it expired at " + to_string(access().exp)};
   }
   if (access().exp <= access().iat || access().exp <= access().nbf) {
     return Denial{Reason::life, "it ends before it begins"};
@@ -185,8 +186,8 @@ Verdict Steps::check_times() {
   const std::uint64_t max_lifetime_s =
       context_.is_own_login ? policy_.login_lifetime_s() : policy_.max_lifetime_s();
   if (access().exp - access().iat > max_lifetime_s) {
-    return Denial{Reason::life, "it lives for " + to_string(access().exp - access().iat) +
-                                    " s, and may for " + to_string(max_lifetime_s)};
+    return Denial{Reason::life, "its lifetime is " + to_string(access().exp - access().iat) +
+                                    " s, and the limit is " + to_string(max_lifetime_s)};
   }
   // Otherwise whoever withholds a list would keep the revoked in until the statement ends.
   if (now_ >= access().iat + statement::longest_access_s + skew_ &&
@@ -208,11 +209,12 @@ Verdict Steps::check_bundle() {
   if (known == nullptr) return deny("and this gateway knows none");
   if (context_.is_open_session) return std::nullopt;
   if (access().bundle_version < known->minimum) {
-    return deny("and at least " + to_string(known->minimum) + " is demanded");
+    return deny("and at least " + to_string(known->minimum) + " is required");
   }
   const auto hash = known->hashes.find(access().bundle_version);
   if (hash == known->hashes.end()) return deny("which this gateway does not know");
-  if (to_hex(hash->second) != access().bundle_sha256) return deny("of another content than ours");
+  if (to_hex(hash->second) != access().bundle_sha256)
+    return deny("which differs from this gateway's copy");
   return std::nullopt;
 }
 
@@ -238,8 +240,7 @@ Verdict Steps::check_list() {
   const Revocations& revocations = **fact;
   if (revocations.is_stale(now_)) {
     return stale("this gateway's revocation list " + to_string(revocations.number()) +
-                 " should have been followed by another at " +
-                 to_string(revocations.next_update()));
+                 " was due for renewal at " + to_string(revocations.next_update()));
   }
   if (now_ + clock_difference_s < revocations.issued_s()) {
     return stale("this gateway's clock is " + to_string(revocations.issued_s() - now_) +
@@ -302,7 +303,7 @@ Verdict Steps::check_replay() {
   if (!is_demanded(context_.replay, "replay")) return std::nullopt;
   const auto* memory = std::get_if<ReplayMemory*>(&context_.replay);
   if (memory == nullptr || *memory == nullptr) {
-    return Denial{Reason::replay, "this gateway has no memory of what was used"};
+    return Denial{Reason::replay, "this gateway keeps no record of used attestations"};
   }
   // A gateway that is configured anew may allow for more skew than this one.
   const auto answer = (*memory)->remember(access().jti, access().exp + max_skew_s);
@@ -312,7 +313,8 @@ Verdict Steps::check_replay() {
     case ReplayMemory::Answer::seen: return Denial{Reason::replay, "it was used before"};
     case ReplayMemory::Answer::forgotten: break;
   }
-  return Denial{Reason::replay, "it may have been used before: that time is forgotten here"};
+  return Denial{Reason::replay,
+                "it may have been used before: this gateway's records do not go back that far"};
 }
 
 Verdict Steps::check_witness_keys(const Revocations& revocations) {
@@ -360,7 +362,7 @@ using Type = TrustRoot::Type;
 
 Status check_person(const Root& root, const SignedMessage& message, ByteView signature) {
   QUORATE_TRY(const ssh::Sshsig sshsig, ssh::Sshsig::parse_blob(signature));
-  if (sshsig.key != *root.trust.key) return fail(Code::key_unknown, "it is by another key");
+  if (sshsig.key != *root.trust.key) return fail(Code::key_unknown, "it is signed by another key");
   QUORATE_TRY(const ssh::Verification how,
               ssh::verify(sshsig, statement::attest_namespace, message.pae()));
   if (root.presence == Presence::verified && !(how.fido && how.fido->person_verified())) {
@@ -377,7 +379,7 @@ Status check_node(const Root& root, const SignedMessage& message, ByteView signa
   const auto* decided = std::get_if<ledger::Verdict>(&decoded.body);
   QUORATE_INVARIANT(decided != nullptr);  // decode_signed_verdict() looked
   if (decoded.node != *root.trust.key->ed25519_point()) {
-    return fail(Code::key_unknown, "it is by another node");
+    return fail(Code::key_unknown, "it is signed by another node");
   }
   QUORATE_TRY(const ed25519::Point identity, ed25519::Point::parse(decoded.node));
   ledger::ReceiptContext expected{identity, {}, decided->request_id, decided->root_id};
@@ -453,7 +455,7 @@ class AttestationValidator {
 
   Status check_provider(const Root& root, ByteView signature) {
     if (tokens_ == nullptr) {
-      return fail(Code::provider_unavailable, "nobody here judges the tokens of providers");
+      return fail(Code::provider_unavailable, "this verifier is not set up to validate ID tokens");
     }
     QUORATE_TRY(std::string subject, tokens_->judge({root.trust, text_of(signature),
                                                      to_base64url(signed_.document()), now_s_}));
@@ -511,7 +513,7 @@ void discount_subject(Endorsements& vouching, const Policy& policy,
     if (subject == vouching.subjects.end()) continue;
     if (access.sub_idp != root.trust.issuer || access.sub_idp_sub != subject->second) {
       vouching.discount(name, "its token is about " + subject->second +
-                                  ", which sub.idp and sub.idp_sub don't say");
+                                  ", which does not match sub.idp and sub.idp_sub");
     }
   }
 }

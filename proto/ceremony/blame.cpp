@@ -22,7 +22,7 @@ Result<RsaBody> read_rsa_body(const WrongPartial& evidence, const encoding::Sign
   }
   const ceremony::Member* sender = evidence.record.members.find(body.sender);
   if (sender == nullptr)
-    return fail(Code::wrong_participants, "the partial signature is by no member");
+    return fail(Code::wrong_participants, "the partial signature is not from a member");
   if (!encoding::verifies(sender->identity, body.label(), message.body, message.signature)) {
     return fail(Code::signature_invalid,
                 "the partial signature or its proof is not signed by its sender");
@@ -52,7 +52,7 @@ Result<Conviction> validate_rsa(const WrongPartial& evidence) {
       if (!rsa::verifies({sharing, message, first.sender.number(), first.partial, context},
                          *second.proof))
         return guilty;
-      return fail(Code::partial_invalid, "the proof verifies: nobody lied");
+      return fail(Code::partial_invalid, "the proof verifies: no node is at fault");
     }
   }
   return fail(Code::evidence_missing,
@@ -69,14 +69,15 @@ Result<Conviction> validate_frost(const WrongPartial& evidence) {
   }
   const ceremony::Member* sender = evidence.record.members.find(body.partial.signer);
   if (sender == nullptr || package.find(body.partial.signer) == nullptr) {
-    return fail(Code::wrong_participants, "the partial signature is by nobody of this session");
+    return fail(Code::wrong_participants,
+                "the partial signature is not from a signer of this session");
   }
   if (!ceremony::is_signed_by(sender->identity, evidence.partial, evidence.slice)) {
     return fail(Code::signature_invalid, "the partial signature is not signed by its sender");
   }
   QUORATE_TRY(const frost::VerificationShares shares, evidence.record.verification_shares());
   if (frost::check(body.partial, package, shares.at(sender->index))) {
-    return fail(Code::partial_invalid, "the partial signature is right: nobody lied");
+    return fail(Code::partial_invalid, "the partial signature is valid: no node is at fault");
   }
   return Conviction{*sender, body.session, encoding::document(evidence.to_be_signed)};
 }
@@ -139,7 +140,7 @@ Result<IndexInSlice> read_slice(encoding::Reader& in) {
   IndexInSlice slice{};
   QUORATE_TRY(slice.size, in.u32("the slice's size"));
   QUORATE_TRY(slice.root, in.array<32>("the slice's root"));
-  QUORATE_TRY(slice.place, in.u32("the place in the slice"));
+  QUORATE_TRY(slice.place, in.u32("the index in the slice"));
   QUORATE_TRY(const std::uint16_t hashes, in.count(slice_path_limit, "the slice's path"));
   slice.path.resize(hashes);
   for (encoding::Hash& hash : slice.path) {
@@ -159,17 +160,17 @@ Result<Conviction> prove_blame(const WrongPartial& evidence) {
   QUORATE_TRY(const Conviction guilty, find_faulty_signer(evidence));
   if (!evidence.certificate) {
     return fail(Code::evidence_missing,
-                "the certificate of the root's ceremony is not in it: without one nobody can tell "
-                "that this record ever was a root's");
+                "it lacks the signed transcript of the root's ceremony, so nothing proves that "
+                "this record belongs to a root");
   }
   const auto certified = ceremony::verify(*evidence.certificate);
   if (!certified) {
     Error error = certified.error().error;
-    error.message = "the ceremony's certificate is not valid: " + error.message;
+    error.message = "the ceremony's signed transcript is not valid: " + error.message;
     return Unexpected(std::move(error));
   }
   if (*certified != evidence.record) {
-    return fail(Code::message_differs, "the certificate is that of another root or epoch");
+    return fail(Code::message_differs, "the signed transcript is for another root or epoch");
   }
   return guilty;
 }
@@ -228,7 +229,7 @@ Result<WrongPartial> decode_blame(ByteView bytes) {
   }
   QUORATE_TRY(const std::uint8_t has_certificate, in.u8("certificate"));
   if (has_certificate > 1) {
-    return fail(Code::malformed, "certificate: expected 0 or 1 in front of it");
+    return fail(Code::malformed, "signed transcript: expected 0 or 1 in front of it");
   }
   std::optional<ceremony::SignedTranscript> transcript;
   if (has_certificate == 1) {
@@ -311,7 +312,8 @@ bool is_needed(const Proposal& proposal, Role role) {
 Result<Culprit> find_culprit(const Proposal& proposal, const std::vector<Signed>& hellos,
                              const Signed& deal, const Signed& complaint) {
   if (proposal.has_rsa_dealer())
-    return fail(Code::malformed, "who is dealt a wrong RSA share aborts, and does not complain");
+    return fail(Code::malformed,
+                "an RSA deal has no complaints: a member that gets a wrong share aborts");
   QUORATE_TRY(const Complaint accusation, decode_complaint(complaint.body));
   const Id ceremony = id(proposal);
   QUORATE_CHECK(check_is_of(ceremony, complaint.body));
@@ -342,7 +344,7 @@ Result<Culprit> find_culprit(const Proposal& proposal, const std::vector<Signed>
   const Result<Deal> dealt = decode_deal(proposal, deal.body);
   if (!dealt || dealt->sender != accused->index) return dealer;
   if (dealt->hellos != checked_hellos->hash) {
-    return fail(Code::message_differs, "the deal was made after other hellos than these");
+    return fail(Code::message_differs, "the deal was made for different hello messages");
   }
 
   // Public from the moment it was sent; the type is that of a key because open() wants one.
@@ -362,7 +364,7 @@ Result<Identifier> validate_equivocation(const Proposal& proposal, std::string_v
   // nothing of the ceremony by itself; two of them are told apart by auditors who hold both
   // transcripts.
   if (label != hello_label_of(proposal) && label != deal_label_of(proposal)) {
-    return fail(Code::malformed, "only a hello or a deal is said once and names its ceremony");
+    return fail(Code::malformed, "only two hellos or two deals can prove a conflict");
   }
   const Id ceremony = id(proposal);
   if (!is_of(ceremony, first.body) || !is_of(ceremony, second.body)) {
@@ -393,8 +395,8 @@ Result<std::optional<AbortReason>> validate_evidence(const Proposal& proposal,
   }
   if (evidence.size() != 2) {
     return fail(Code::malformed,
-                "evidence is a complaint with the deal that it is about, or one or"
-                " two messages of one member");
+                "evidence must be a complaint with the deal that it is about, or one or two "
+                "messages of one member");
   }
   if (validate_equivocation(proposal, hello_label_of(proposal), evidence[0], evidence[1])) {
     return std::optional(AbortReason::guilty_message);

@@ -45,7 +45,7 @@ Result<dkg::Commitments> read_commitments(encoding::Reader& reader, const Member
     commitments.push_back(commitment);
   }
   if (commitments.size() != members.threshold && !QUORATE_PLANTED(unchecked_threshold)) {
-    return fail(Code::malformed, "a record has one commitment for each of t");
+    return fail(Code::malformed, "a record must have exactly t commitments");
   }
   return commitments;
 }
@@ -55,7 +55,7 @@ constexpr std::size_t largest_modulus = 512;  // bytes
 Result<Bytes> read_number(encoding::Reader& reader, std::string_view field) {
   QUORATE_TRY(const ByteView number, reader.blob(largest_modulus, field));
   if (number.empty() || number.front() == 0)
-    return fail(Code::malformed, std::string(field) + " is zero, or begins with one");
+    return fail(Code::malformed, std::string(field) + " is zero, or has a leading zero");
   return Bytes(number.begin(), number.end());
 }
 
@@ -198,11 +198,13 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
 
   // Callers rely on it: a root of any other purpose than these and x509-ca has an Ed25519 key.
   if (version == 3 && (!is_rsa || !statement::allows_rsa_without_constraints(record.purpose)))
-    return fail(Code::malformed, "a record of version 3 is of an RSA root for OpenPGP or cosign");
+    return fail(Code::malformed,
+                "a record of version 3 must be of an RSA root for OpenPGP or cosign");
   if (version == 2) {
     QUORATE_TRY(const ByteView terms, reader.blob(largest_terms, "terms"));
     if (record.purpose != x509::root_purpose || !x509::decode_terms(terms))
-      return fail(Code::malformed, "a record of version 2 is of purpose x509-ca, with valid terms");
+      return fail(Code::malformed,
+                  "a record of version 2 must have the purpose x509-ca and valid X.509 options");
     append(record.terms, terms);
   }
   QUORATE_TRY(record.transcript, reader.array<32>("transcript"));
@@ -242,7 +244,8 @@ Status check_rsa_members(const MemberSet& member_set) {
   const std::size_t count = member_set.members.size();
   if (count > 0 && count <= rsa::max_members && member_set.members.back().index.number() == count)
     return Done{};
-  return fail(Code::limits, "an RSA root has at most 32 members, numbered from 1 without a gap");
+  return fail(Code::limits,
+              "an RSA root may have at most 32 members, numbered from 1 without a gap");
 }
 
 void write_rsa_key(encoding::Writer& writer, const RsaKey& key) {
@@ -255,7 +258,8 @@ void write_rsa_key(encoding::Writer& writer, const RsaKey& key) {
 
 Result<RsaKey> read_rsa_key(encoding::Reader& reader, const MemberSet& members) {
   QUORATE_TRY(const std::uint8_t origin, reader.u8("origin"));
-  if (origin != 1 && origin != 2) return fail(Code::malformed, "an RSA key is dealt or imported");
+  if (origin != 1 && origin != 2)
+    return fail(Code::malformed, "an RSA key must be dealt or imported");
   rsa::Sharing sharing;
   sharing.threshold = members.threshold;
   QUORATE_TRY(sharing.modulus, read_number(reader, "the modulus"));
@@ -265,7 +269,8 @@ Result<RsaKey> read_rsa_key(encoding::Reader& reader, const MemberSet& members) 
   QUORATE_TRY(sharing.base, read_number(reader, "the base"));
   QUORATE_TRY(const std::uint16_t count, reader.count(rsa::max_members, "verification keys"));
   if (count != members.members.size() || !check_rsa_members(members)) {
-    return fail(Code::malformed, "an RSA root has one verification key for each of members 1 to n");
+    return fail(Code::malformed,
+                "an RSA root needs one verification key for each of members 1 to n");
   }
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(sharing.verification_keys.emplace_back(),

@@ -25,7 +25,7 @@ Result<std::set<Bytes>> read_ascending(encoding::Reader& in, std::size_t max_cou
     QUORATE_TRY(const ByteView read, in.blob(largest_item, field));
     Bytes item(read.begin(), read.end());
     if (i > 0 && text_of(item) <= text_of(*items.rbegin()))
-      return fail(Code::malformed, std::string(field) + " must ascend, each once");
+      return fail(Code::malformed, std::string(field) + " must be sorted, without duplicates");
     items.insert(std::move(item));
   }
   return items;
@@ -36,7 +36,7 @@ Result<HandoverNote> decode_note(ByteView body) {
   HandoverNote note;
   QUORATE_TRY(note.root_id, in.array<32>("the root id"));
   QUORATE_TRY(note.transcript, in.array<32>("the transcript"));
-  QUORATE_TRY(note.giver, in.array<32>("the giver"));
+  QUORATE_TRY(note.giver, in.array<32>("the sender"));
   QUORATE_TRY(const std::uint8_t is_done, in.u8("is done"));
   if (is_done > 1) return fail(Code::malformed, "`is done` is 0 or 1");
   note.is_done = is_done == 1;
@@ -44,7 +44,7 @@ Result<HandoverNote> decode_note(ByteView body) {
   for (const Bytes& blob : keys) {
     const Result<ssh::PublicKey> key = ssh::PublicKey::parse(blob);
     if (!key || !statement::root_id_of(*key))
-      return fail(Code::malformed, "a revocation root has an Ed25519 or RSA key");
+      return fail(Code::malformed, "a revocation root must have an Ed25519 or RSA key");
     note.list_roots.insert(*key);
   }
   QUORATE_TRY(note.retirements, read_ascending(in, max_retirements, "retirements"));
@@ -52,7 +52,7 @@ Result<HandoverNote> decode_note(ByteView body) {
     const Result<Retirement> retirement = decode_retirement(bytes);
     if (!retirement || retirement->root_id != note.root_id ||
         retirement->what == Retirement::What::take_back)
-      return fail(Code::malformed, "a note has only retirements and drills of its own root");
+      return fail(Code::malformed, "a note may have only retirements and drills of its own root");
   }
   QUORATE_TRY(note.first_bundle, in.array<32>("the first bundle"));
   QUORATE_TRY(const std::uint16_t count, in.count(max_parts, "parts"));
@@ -81,7 +81,7 @@ Result<Published> read_published(encoding::Reader& in) {
 
 Result<HandoverNames> read_names(encoding::Reader& in) {
   if (in.left() >= largest_part_of_names)
-    return fail(Code::too_large, "a part with names has at most 768 KiB");
+    return fail(Code::too_large, "a part with names may have at most 768 KiB");
   // Above what any release has. A longer one could grow when it is merged, and then no honest
   // member could hand it on.
   constexpr std::size_t max_name_length = 1024;
@@ -94,7 +94,7 @@ Result<HandoverNames> read_names(encoding::Reader& in) {
     QUORATE_TRY(const std::uint64_t since_s, in.u64("since"));
     if (since_s > INT64_MAX) return fail(Code::malformed, "a name's time is out of range");
     if (i > 0 && text_of(name) <= names.back().name)
-      return fail(Code::malformed, "names must ascend, each once");
+      return fail(Code::malformed, "names must be sorted, without duplicates");
     names.push_back({std::string(text_of(name)), std::string(text_of(content)), since_s});
   }
   return names;
@@ -140,7 +140,7 @@ Result<HandoverNote> open_note(const encoding::Signed& note) {
   QUORATE_TRY(HandoverNote read, decode_note(note.body));
   const Result<ed25519::Point> giver = ed25519::Point::parse(read.giver);
   if (!giver || !encoding::verifies(*giver, note_label, note.body, note.signature))
-    return fail(Code::signature_invalid, "the note is not signed by its giver");
+    return fail(Code::signature_invalid, "the hand-over note is not signed by its sender");
   return read;
 }
 
@@ -167,7 +167,7 @@ Result<HandoverPart> decode_part(ByteView bytes) {
   } else if (kind == names_part) {
     QUORATE_TRY(part, read_names(in));
   } else {
-    return fail(Code::malformed, "a part is of kind 1 or 2");
+    return fail(Code::malformed, "a part must be of kind 1 or 2");
   }
   QUORATE_CHECK(in.finish("the part"));
   return part;

@@ -76,7 +76,7 @@ Result<Abort> decode_abort(ByteView body) {
   QUORATE_TRY(const Identifier sender, read_identifier(reader, "sender"));
   QUORATE_TRY(const std::uint8_t reason, reader.u8("reason"));
   QUORATE_CHECK(reader.finish("the abort"));
-  if (reason < 1 || reason > 7) return fail(Code::malformed, "no abort reason of that number");
+  if (reason < 1 || reason > 7) return fail(Code::malformed, "unknown abort reason");
   return Abort{ceremony, sender, static_cast<AbortReason>(reason)};
 }
 

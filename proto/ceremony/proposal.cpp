@@ -43,7 +43,7 @@ Result<MemberSet> read_member_set(encoding::Reader& reader) {
     QUORATE_TRY(const Identifier index, Identifier::make(number));
     QUORATE_TRY(const Point identity, parse_known_point_vartime(key));
     if (!identities.insert(identity).second) {
-      return fail(Code::malformed, "two members have one identity key");
+      return fail(Code::malformed, "two members have the same identity key");
     }
     indices.push_back(index);
     member_set.members.push_back({index, identity});
@@ -95,7 +95,7 @@ Status read_constraints_and_rsa(encoding::Reader& reader, Proposal& proposal) {
                 "only the deal or import of an RSA key names a dealer and a root id");
   }
   if (proposal.base != MemberSet{})
-    return fail(Code::malformed, "the deal or import of an RSA key has no base");
+    return fail(Code::malformed, "the deal or import of an RSA key must have no base");
   QUORATE_TRY(const Identifier index, Identifier::make(holder_index));
   QUORATE_TRY(const Point identity, parse_known_point_vartime(dealer));
   proposal.base = {0, 1, {{index, identity}}};
@@ -106,7 +106,7 @@ Result<Kind> kind_of(std::uint8_t number) {
   for (const Kind kind : {Kind::create, Kind::refresh, Kind::reshare, Kind::import, Kind::deal}) {
     if (static_cast<std::uint8_t>(kind) == number) return kind;
   }
-  return fail(Code::malformed, "no ceremony of kind " + std::to_string(number));
+  return fail(Code::malformed, "unknown ceremony kind " + std::to_string(number));
 }
 
 Status check_quorum(const MemberSet& member_set) {
@@ -118,7 +118,7 @@ Status check_quorum(const MemberSet& member_set) {
 Status check_no_base(const Proposal& proposal) {
   if (proposal.base != MemberSet{} || !proposal.base_commitments.empty() ||
       proposal.base_transcript != encoding::Hash{} || proposal.follows_import) {
-    return fail(Code::limits, "a proposal to create a root has no base");
+    return fail(Code::limits, "a proposal to create a root must have no base");
   }
   return Done{};
 }
@@ -129,7 +129,8 @@ Status check_quorum_of_one(const Proposal& proposal) {
       base.members.front().index.number() != holder_index ||
       proposal.base_commitments != std::vector{base.members.front().identity} ||
       proposal.base_transcript != encoding::Hash{} || proposal.follows_import) {
-    return fail(Code::limits, "the base of an import is the key alone, as member 65535 of epoch 0");
+    return fail(Code::limits,
+                "the base of an import must be the key alone, as member 65535 of epoch 0");
   }
   if (proposal.target.find(base.members.front().identity) != nullptr) {
     return fail(Code::limits, "the key that is imported is the identity key of a member");
@@ -146,14 +147,15 @@ Status check_rsa_dealer(const Proposal& proposal) {
   if (!proposal.base_commitments.empty() || proposal.base_transcript != encoding::Hash{} ||
       proposal.follows_import ||
       proposal.makes_key() != (proposal.imported_rsa_id == ByteArray<32>{})) {
-    return fail(Code::limits,
-                "the proposal of an RSA root has no base, and names a key only to import it");
+    return fail(
+        Code::limits,
+        "the proposal of an RSA root must have no base, and may name a key only to import it");
   }
   if (proposal.target.find(proposal.base.members.front().identity) != nullptr) {
     return fail(Code::limits, "the dealer's key is the identity key of a member");
   }
   if (!rsa::is_modulus_bits(proposal.modulus_bits)) {
-    return fail(Code::limits, "an RSA root has 2048, 3072 or 4096 bits, not " +
+    return fail(Code::limits, "an RSA root must have 2048, 3072 or 4096 bits, not " +
                                   std::to_string(proposal.modulus_bits));
   }
   return check_rsa_members(proposal.target);
@@ -164,7 +166,7 @@ Status check_base(const Proposal& proposal) {
   if (proposal.kind == Kind::create) return check_no_base(proposal);
   if (proposal.kind != Kind::refresh &&
       proposal.target.members.back().index.number() == holder_index) {
-    return fail(Code::limits, "the index 65535 is that of the holder in an import");
+    return fail(Code::limits, "the index 65535 is reserved for the key's holder in an import");
   }
   if (proposal.kind == Kind::import) return check_quorum_of_one(proposal);
   const MemberSet& base = proposal.base;
@@ -186,8 +188,8 @@ Status check_constraints(const Proposal& proposal) {
   if (proposal.terms.empty() && (allows_rsa || !proposal.is_rsa())) return Done{};
   if (proposal.purpose != x509::root_purpose)
     return fail(Code::limits,
-                "only a root of purpose x509-ca has terms, and only it or one for OpenPGP or "
-                "cosign is RSA");
+                "only a root of purpose x509-ca may have X.509 options, and only it or one for "
+                "OpenPGP or cosign may be RSA");
   const Result<x509::CaConstraints> constraints = x509::decode_terms(proposal.terms);
   if (!constraints) return fail(Code::limits, constraints.error().message);
   return Done{};
@@ -251,7 +253,7 @@ Bytes encode(const Proposal& proposal) {
 
 Result<Proposal> decode_proposal(ByteView bytes) {
   if (bytes.size() > largest_proposal) {
-    return fail(Code::too_large, "a proposal has at most 32 KiB");
+    return fail(Code::too_large, "a proposal may have at most 32 KiB");
   }
   encoding::Reader reader(bytes);
   Proposal proposal;
@@ -273,7 +275,8 @@ Result<Proposal> decode_proposal(ByteView bytes) {
   QUORATE_CHECK(read_repair(reader, proposal));
   if (version > 1) QUORATE_CHECK(read_constraints_and_rsa(reader, proposal));
   if (version != proposal.version())
-    return fail(Code::malformed, "version 2 has terms, and version 3 an RSA key without terms");
+    return fail(Code::malformed,
+                "version 2 needs X.509 options, and version 3 an RSA key without them");
   if (Algorithm{algorithm} != proposal.algorithm() ||
       (proposal.kind == Kind::deal && !proposal.is_rsa())) {
     return fail(Code::malformed, "the algorithm is unknown, or does not go with the proposal");
@@ -326,7 +329,7 @@ std::uint8_t Proposal::kind_byte() const {
 
 Status check(const Proposal& proposal) {
   if (proposal.lost != 0 || !proposal.helpers.empty()) {
-    return fail(Code::limits, "a proposal has no lost index and no helpers");
+    return fail(Code::limits, "a proposal must have no lost index and no helpers");
   }
   QUORATE_CHECK(check_quorum(proposal.target));
   QUORATE_CHECK(check_base(proposal));
@@ -335,7 +338,7 @@ Status check(const Proposal& proposal) {
   QUORATE_CHECK(check_epoch(proposal));
   if (proposal.not_after <= proposal.not_before ||
       proposal.not_after - proposal.not_before > max_window_s) {
-    return fail(Code::outside_window, "a proposal is good for at most 30 days");
+    return fail(Code::outside_window, "a proposal may be valid for at most 30 days");
   }
   return Done{};
 }

@@ -32,14 +32,14 @@ Result<Retirement> decode_retirement(ByteView bytes) {
   QUORATE_TRY(const std::uint64_t from, reader.u64("from"));
   QUORATE_TRY(const std::uint64_t until, reader.u64("until"));
   QUORATE_CHECK(reader.finish("the retirement"));
-  if (action < 1 || action > 3) return fail(Code::malformed, "no retirement of that number");
+  if (action < 1 || action > 3) return fail(Code::malformed, "unknown retirement action");
   const Retirement retirement{static_cast<Retirement::What>(action), root_id, from, until};
   if (until <= from || until >= year_10000) {
     return fail(Code::outside_window,
-                "a retirement ends after it begins, and before the year 10000");
+                "a retirement must end after it begins, and before the year 10000");
   }
   if (retirement.what == Retirement::What::drill && until - from > max_drill_s) {
-    return fail(Code::outside_window, "a drill lasts a day at most");
+    return fail(Code::outside_window, "a drill may last a day at most");
   }
   return retirement;
 }

@@ -106,7 +106,7 @@ Result<ToDealer> decode_carried(std::string_view label, std::string_view text) {
   QUORATE_TRY(Proposal proposal, decode_proposal(parts.proposal));
   QUORATE_CHECK(check(proposal));
   if (proposal.kind != Kind::deal && proposal.kind != Kind::import)
-    return fail(Code::malformed, "its ceremony is no deal and no import");
+    return fail(Code::malformed, "its ceremony is not a deal or an import");
   parts.hellos.insert(parts.hellos.end(), parts.deals.begin(), parts.deals.end());
   return ToDealer{std::move(proposal), std::move(parts.hellos)};
 }
@@ -139,12 +139,12 @@ Checked<Opening> check_opening(const Hellos& hellos, const Member& member, const
   const Hello& hello = hellos.messages.at(member.index.number() - 1U);
   encoding::Reader reader(message.body);
   if (reader.array<32>("ceremony") != hello.ceremony || reader.array<32>("hellos") != hellos.hash)
-    return refused(Code::message_differs, " answers other hellos than these");
+    return refused(Code::message_differs, " was made for different hello messages");
   const Result<std::uint16_t> sender = reader.u16("sender");
   const Result<ByteArray<32>> random = reader.array<32>("random");
   if (sender != member.index.number() || !random || reader.left() != 0 ||
       random_hash(hello.ceremony, member.index, *random) != hello.random_hash) {
-    return refused(Code::guilty, " has other bytes than its hello promised");
+    return refused(Code::guilty, " does not match the hash in its hello");
   }
   return Opening{hello.ceremony, hellos.hash, member.index, *random};
 }
@@ -170,7 +170,7 @@ Status check_rsa_deal(const Proposal& proposal, const Deal& deal) {
     return rsa::check_commitments(rsa_change(proposal), get_alternative<rsa::SubDeal>(deal.dealt));
   const rsa::Sharing& sharing = get_alternative<RsaDeal>(deal.dealt).sharing;
   if (!proposal.makes_key() && rsa_root_id(sharing.modulus) != proposal.imported_rsa_id) {
-    return fail(Code::deal_invalid, "it dealt another key than the proposal imports");
+    return fail(Code::deal_invalid, "the dealt key is not the one that the proposal imports");
   }
   return rsa::check_sharing(sharing);
 }

@@ -71,7 +71,8 @@ Checked<std::vector<Member>> dealers_of(const Proposal& proposal,
   std::vector<Member> dealers;
   for (const Signed& message : messages) {
     const Member* dealer = signer_of_deal(proposal, message);
-    if (dealer == nullptr) return fault(Code::signature_invalid, "a deal is signed by no dealer");
+    if (dealer == nullptr)
+      return fault(Code::signature_invalid, "a deal is not signed by any dealer");
     if (!dealers.empty() && dealers.back().index >= dealer->index) {
       return fault(Code::wrong_participants, "the deals are not strictly ascending");
     }
@@ -261,7 +262,7 @@ Checked<Deal> check_deal(const Proposal& proposal, const encoding::Hash& hellos,
   if (!deal) return signed_nonsense(dealer, deal.error().message);
   if (deal->sender != dealer.index) return signed_nonsense(dealer, "signed for another index");
   if (deal->hellos != hellos) {
-    return fault(Code::message_differs, name_of(dealer) + " saw other hellos than these");
+    return fault(Code::message_differs, name_of(dealer) + " saw different hello messages");
   }
   if (const Status constant = check_dealt(proposal, *deal); !constant) {
     return signed_nonsense(dealer, constant.error().message);
@@ -294,8 +295,7 @@ Checked<Done> check_confirms(const EpochRecord& record, const std::vector<Signed
   for (std::size_t i = 0; i < confirms.size(); ++i) {
     const Member& member = record.members.members[i];
     if (confirms[i].body != encode(Confirm{record.transcript, member.index})) {
-      return fault(Code::message_differs,
-                   name_of(member) + " confirmed another transcript than this one");
+      return fault(Code::message_differs, name_of(member) + " confirmed a different transcript");
     }
   }
   return Done{};
@@ -364,7 +364,7 @@ Bytes encode(const SignedTranscript& transcript) {
 
 Result<SignedTranscript> decode_signed_transcript(ByteView bytes) {
   if (bytes.size() > certificate_limit) {
-    return fail(Code::too_large, "a certificate of a ceremony has at most 2 MiB");
+    return fail(Code::too_large, "a ceremony's signed transcript may have at most 2 MiB");
   }
   encoding::Reader in(bytes);
   QUORATE_TRY(const ByteView proposal, in.blob(body_limit, "proposal"));
@@ -375,7 +375,7 @@ Result<SignedTranscript> decode_signed_transcript(ByteView bytes) {
   if (!is_create(proposal)) {
     QUORATE_TRY(transcript.administrators, read_administrators(in));
   }
-  QUORATE_CHECK(in.finish("the certificate"));
+  QUORATE_CHECK(in.finish("the signed transcript"));
   return transcript;
 }
 

@@ -57,9 +57,9 @@ Result<Id> id_as_typed(std::string typed, const std::vector<Id>& known) {
   }
   if (found.size() == 1) return *found.begin();
   if (found.empty())
-    return fail(Code::ceremony_unknown, "no ceremony " + typed + " is open or waits");
+    return fail(Code::ceremony_unknown, "no ceremony " + typed + " is open or waiting");
   return fail(Code::usage,
-              "several ceremonies begin with " + typed + ": ask who proposed it for the whole id");
+              "several ceremonies begin with " + typed + ": ask the proposer for the whole id");
 }
 
 }  // namespace quorate::ceremony

@@ -62,7 +62,7 @@ Result<BucketHashes> decode_bucket_hashes(ByteView bytes) {
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const std::uint8_t bucket, in.u8("a bucket"));
     if (i > 0 && bucket <= hashes.rbegin()->first)
-      return fail(Code::malformed, "buckets must ascend, each once");
+      return fail(Code::malformed, "buckets must be sorted, without duplicates");
     QUORATE_TRY(hashes[bucket], in.array<32>("a bucket's hash"));
   }
   QUORATE_CHECK(in.finish("the buckets"));
@@ -130,14 +130,14 @@ wire::TrustDocumentQuery encode(const Query& query) {
 
 Result<Query> decode_query(const wire::TrustDocumentQuery& message) {
   if (message.number > static_cast<std::uint64_t>(Query::Type::in_force))
-    return fail(Code::malformed, "a query about changes has a number from 0 to 3");
+    return fail(Code::malformed, "a query about changes must have a type from 0 to 3");
   encoding::Reader in(message.root);
   Query query{.type = static_cast<Query::Type>(message.number), .root = {}, .page = message.place};
   QUORATE_TRY(query.root, in.array<32>("the root id"));
   if (query.type == Query::Type::buckets) {
     QUORATE_TRY(const ByteView buckets, in.raw(in.left(), "the buckets"));
     if (std::ranges::adjacent_find(buckets, std::greater_equal{}) != buckets.end())
-      return fail(Code::malformed, "buckets must ascend, each once");
+      return fail(Code::malformed, "buckets must be sorted, without duplicates");
     query.buckets = {buckets.begin(), buckets.end()};
   } else if (query.type == Query::Type::in_force) {
     QUORATE_TRY(query.id, in.array<32>("the change's id"));

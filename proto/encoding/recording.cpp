@@ -51,9 +51,9 @@ Result<std::optional<Entry>> Reader::next() {
   }
   encoding::Reader reader(rest_);
   QUORATE_TRY(const std::uint32_t length, reader.u32("length"));
-  if (length < fixed_size) return fail(Code::malformed, location + " is shorter than any");
+  if (length < fixed_size) return fail(Code::malformed, location + " is too short");
   if (length > largest_body + fixed_size) {
-    return fail(Code::too_large, location + " claims to be longer than any");
+    return fail(Code::too_large, location + " has a length above the limit");
   }
   if (reader.left() < length) {
     is_cut_ = true;
@@ -116,7 +116,7 @@ Status Writer::append(const Entry& entry) {
   if (!is_open()) return Done{};
   if (entry.body.size() > largest_body) {
     close();
-    return fail(Code::too_large, "the recording ends here: one entry is longer than any may be");
+    return fail(Code::too_large, "the recording ends here: an entry is too long");
   }
   encoding::Writer out;
   out.u32(static_cast<std::uint32_t>(entry.body.size() + fixed_size))
@@ -132,7 +132,7 @@ Status Writer::append(const Entry& entry) {
 Status Writer::write(ByteView bytes) {
   if (bytes.size() > left_) {
     close();
-    return fail(Code::too_large, "the recording ends here: it is as long as it may become");
+    return fail(Code::too_large, "the recording ends here: it has reached its size limit");
   }
   left_ -= bytes.size();
   while (!bytes.empty()) {

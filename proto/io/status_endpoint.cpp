@@ -29,7 +29,7 @@ bool names_loopback(std::string_view host_header) {
 
 void Endpoint::answer(net::Request request, Reply reply) {
   if (whom_ == For::loopback && !names_loopback(request.header("host").value_or(""))) {
-    return reply(plain(421, "ask for this page by a loopback address\n"));
+    return reply(plain(421, "request this page through a loopback address\n"));
   }
   if (request.method != "GET" && request.method != "HEAD") {
     net::Answer answer = plain(405, "this page can only be read\n");
@@ -38,7 +38,7 @@ void Endpoint::answer(net::Request request, Reply reply) {
   }
   const bool wants_metrics = request.path == "/metrics";
   if (!wants_metrics && request.path != "/") {
-    return reply(plain(404, "there are / and /metrics\n"));
+    return reply(plain(404, "not found: try / or /metrics\n"));
   }
   std::unique_lock lock(mutex_);
   if (seen_ && std::chrono::steady_clock::now() - seen_at_ < fresh) {
@@ -48,7 +48,7 @@ void Endpoint::answer(net::Request request, Reply reply) {
   }
   if (waiting_.size() >= waiting_limit) {
     lock.unlock();
-    return reply(plain(503, "too many look at once\n"));
+    return reply(plain(503, "too many requests at once\n"));
   }
   waiting_.push_back({wants_metrics, std::move(reply)});
   const bool is_first = waiting_.size() == 1;  // the others are told with it

@@ -83,7 +83,7 @@ Status set_up(SSL_CTX* tls, TlsRole role, const ed25519::SigningKey& identity) {
       SSL_CTX_use_PrivateKey(tls, key.get()) == 1 &&
       (role == TlsRole::node ||
        SSL_CTX_set_alpn_protos(tls, offer.data(), static_cast<unsigned>(offer.size())) == 0);
-  if (!done) return fail(Code::internal, "OpenSSL does not take our TLS settings");
+  if (!done) return fail(Code::internal, "OpenSSL rejects our TLS settings");
   return Done{};
 }
 
@@ -123,7 +123,7 @@ Result<PrivateKey> private_key(const ed25519::SigningKey& identity) {
   const SecretBytes<32> seed = identity.seed();
   PrivateKey key(EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, nullptr, seed.expose().data(),
                                               seed.expose().size()));
-  if (!key) return openssl_failed("taking the identity key");
+  if (!key) return openssl_failed("loading the identity key");
   return key;
 }
 

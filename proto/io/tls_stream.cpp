@@ -321,7 +321,7 @@ void TlsStream::watch_writing() {
     is_writing_watched_ = false;
     if (!is_writing_ || is_write_posted_) return;
     if (Clock::now() < write_began_ + deadlines_.frame) return watch_writing();
-    end({Code::timed_out, "the peer did not take a frame in time"});
+    end({Code::timed_out, "the peer did not read a frame in time"});
   });
 }
 
@@ -344,7 +344,7 @@ Error TlsStream::explain(ErrorCode failed) const {
     return {Code::not_pinned,
             side_ == TlsRole::client
                 ? reasons::unknown_client + (", whose identity key is " + own_identity)
-                : "the client does not take this node's identity key, " + own_identity};
+                : "the client does not accept this node's identity key, " + own_identity};
   }
   if (failed == asio::error::eof || failed == asio::ssl::error::stream_truncated) {
     return {Code::unreachable, "the peer closed the connection"};

@@ -23,7 +23,7 @@ Result<json> document_of(std::string_view issuer, std::string_view document) {
   const std::string claimed =
       found != parsed.end() && found->is_string() ? found->get<std::string>() : "";
   if (claimed != issuer) {
-    return fail(Code::malformed, std::string(called) + " is another's: its `issuer` is " +
+    return fail(Code::malformed, std::string(called) + " is for another issuer: its `issuer` is " +
                                      shown(claimed) + ", and must be " + shown(issuer) +
                                      slash_between(claimed, issuer));
   }
@@ -113,17 +113,17 @@ Result<Endpoints> endpoints(std::string_view document, std::string_view issuer) 
 }
 
 Status check_https_url(std::string_view url, Query query) {
-  if (!url.starts_with(scheme)) return wrong("begins with https://");
-  if (url.size() > max_url_length) return wrong("has at most 255 characters");
+  if (!url.starts_with(scheme)) return wrong("must begin with https://");
+  if (url.size() > max_url_length) return wrong("may have at most 255 characters");
   const auto is_harmless = [](char c) {
     return c > ' ' && c < 0x7f && c != '\\' && c != '#' && c != '"' && c != '<' && c != '>';
   };
   if (!std::all_of(url.begin(), url.end(), is_harmless)) {
-    return wrong("has printable ASCII only, no blank, no backslash, no fragment");
+    return wrong("must be printable ASCII, without spaces, backslashes or a fragment");
   }
   const std::string_view rest = url.substr(scheme.size());
   if (query == Query::forbidden && rest.find('?') != std::string_view::npos) {
-    return wrong("has no query");
+    return wrong("must have no query");
   }
   return check_authority(rest.substr(0, rest.find_first_of("/?")));
 }

@@ -109,7 +109,7 @@ Status read_header(const json& header, Token& token) {
   const auto known = algorithm ? jose::algorithm_of(*algorithm) : std::nullopt;
   if (!known) {
     return invalid("its `alg` is " + (algorithm ? shown(*algorithm) : "missing") +
-                   ", which no issuer here can have");
+                   ", which is not supported");
   }
   token.algorithm = *known;
   QUORATE_TRY(token.key_id, text_of_member(header, "kid"));
@@ -132,7 +132,7 @@ Status read_claims(const json& claims, Token& token) {
   QUORATE_TRY(token.issued, time_of_member(claims, "iat"));
   if (const auto audience = claims.find("aud"); audience != claims.end()) {
     token.audience = audience->is_boolean() ? std::nullopt : texts_of(*audience);
-    if (!token.audience) return invalid("its `aud` is neither a text nor a list of texts");
+    if (!token.audience) return invalid("its `aud` is neither a string nor a list of strings");
   }
   add_claims(claims, "", token);
   add_left_out(claims, token);
@@ -224,7 +224,7 @@ Status check_audience(const Token& token, const std::string& audience) {
   const auto party = token.claims.find("azp");
   const bool is_party = party != token.claims.end() && party->second == std::vector{audience};
   if (is_listed && (claimed.size() == 1 || is_party)) return Done{};
-  std::string reason = "the token is for others: its `aud` is " + shown(claimed) +
+  std::string reason = "the token is for another audience: its `aud` is " + shown(claimed) +
                        ", and must be " + shown(audience);
   if (is_listed) {
     reason += " alone, or its `azp` must be that, which is " +
@@ -234,7 +234,7 @@ Status check_audience(const Token& token, const std::string& audience) {
 }
 
 Status check_times(const Token& token, std::uint64_t now_s) {
-  if (!token.expires || !token.issued) return expired("does not say both `iat` and `exp`");
+  if (!token.expires || !token.issued) return expired("lacks `iat` or `exp`");
   if (now_s >= *token.expires + token_skew_s) {
     return expired("has expired: " + beside_clock("exp", *token.expires, now_s) +
                    "; ask the provider for another");
@@ -251,7 +251,7 @@ Status check_times(const Token& token, std::uint64_t now_s) {
 
 Status check_nonce(const Token& token, std::string_view nonce) {
   if (token.nonce && *token.nonce == nonce) return Done{};
-  return fail(Code::token_nonce, "the token was not asked for with this request: its `nonce` is " +
+  return fail(Code::token_nonce, "the token was not issued for this request: its `nonce` is " +
                                      (token.nonce ? shown(*token.nonce) : "missing") +
                                      ", and must be " + shown(nonce));
 }
@@ -264,9 +264,9 @@ Status check_other_audiences(const Token& token, const std::string& audience) {
       });
   if (holds) return Done{};
   return fail(Code::token_audience,
-              "the token is for others: its `aud` is " + shown(claimed) + ", and must be " +
-                  shown(std::string(statement::token_audience_label) + "...") +
-                  (audience.empty() ? "" : ", beside it at most " + shown(audience)));
+              "the token is for another audience: its `aud` is " + shown(claimed) +
+                  ", and must be " + shown(std::string(statement::token_audience_label) + "...") +
+                  (audience.empty() ? "" : ", optionally with " + shown(audience)));
 }
 
 Status check_bound_audience(const Token& token, std::string_view nonce) {
@@ -279,7 +279,7 @@ Status check_bound_audience(const Token& token, std::string_view nonce) {
       !bound.empty() &&
       std::all_of(bound.begin(), bound.end(), [&](const auto& entry) { return entry == wanted; });
   if (holds) return Done{};
-  return fail(Code::token_nonce, "the token was not asked for with this request: its `aud` is " +
+  return fail(Code::token_nonce, "the token was not issued for this request: its `aud` is " +
                                      shown(audiences_of(token)) + ", and must have " +
                                      shown(wanted));
 }

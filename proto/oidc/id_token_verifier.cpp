@@ -16,7 +16,7 @@ Status as_of_people(Status status, const Token& token) {
   if (status || token.nonce) return status;
   Error error = std::move(status).error();
   error.message +=
-      "; it has no `nonce`, as tokens of jobs: those need `binding = \"audience\"` in the "
+      "; it has no `nonce`, like the tokens of CI jobs: those need `binding = \"audience\"` in the "
       "[[issuer]]";
   return Unexpected(std::move(error));
 }
@@ -125,13 +125,14 @@ Status Verifier::check_standing(const Token& token, const Issuer& issuer) const 
   switch (providers_.look_up(issuer, token.key_id, token.algorithm, moment_.steady_ms)) {
     case KeyLookup::known: return Done{};
     case KeyLookup::pending:
-      return fail(Code::provider_pending, "the keys of issuer " + issuer.name + " are fetched");
+      return fail(Code::provider_pending,
+                  "the keys of issuer " + issuer.name + " are being fetched");
     case KeyLookup::unknown:
       return fail(Code::token_key_unknown, "issuer " + issuer.name + ": " +
                                                providers_.unknown_key_reason(issuer, token.key_id));
     case KeyLookup::unavailable:
       return fail(Code::provider_unavailable,
-                  "the keys of issuer " + issuer.name + " can't be had now");
+                  "the keys of issuer " + issuer.name + " are unavailable");
   }
   QUORATE_INVARIANT(false);
 }

@@ -162,7 +162,7 @@ Result<std::string> public_part_of_jwk(std::string_view text) {
   QUORATE_TRY(const auto key, PublicKey::parse(jwk));
   if (key) return key->text();
   return fail(Code::key_not_allowed,
-              "it is no signing key of the types RSA, P-256, P-384, P-521 and Ed25519");
+              "it is not an RSA, P-256, P-384, P-521 or Ed25519 signing key");
 }
 
 int note_passphrase(char* /*buffer*/, int /*size*/, int /*is_writing*/, void* is_encrypted) {
@@ -209,7 +209,7 @@ Result<std::optional<PublicKey>> PublicKey::parse(const json& jwk) {
   if (!is_rsa && !is_ec && !is_ed25519) return std::optional<PublicKey>{};
   QUORATE_TRY(const bool is_meant, is_for_signatures(jwk));
   if (!is_meant) return std::optional<PublicKey>{};
-  if (jwk.contains("d")) return wrong("is a private key, published");
+  if (jwk.contains("d")) return wrong("is a private key, which must not be published");
 
   PublicKey key;
   QUORATE_TRY(key.id_, text_if_present(jwk, "kid"));
@@ -238,11 +238,11 @@ Result<std::optional<PublicKey>> PublicKey::parse(const json& jwk) {
 Status PublicKey::verify(const Compact& jws, Algorithm algorithm) const {
   const auto invalid = [](const char* reason) { return fail(Code::signature_invalid, reason); };
   if (!algorithms_.contains(algorithm)) {
-    return invalid("`alg` is not its key's");
+    return invalid("`alg` does not match its key");
   }
   QUORATE_TRY(const ssh::KeyFields key, ssh::read_key_fields(ssh_blob_));
   if (jws.signature.size() != signature_size_of(key))
-    return invalid("signature has not its key's size");
+    return invalid("signature has the wrong size for its key");
   if (!is_signature_by(key, algorithm, jws.signature, bytes_of(jws.signed_text())))
     return invalid("signature does not verify");
   return Done{};

@@ -137,7 +137,7 @@ Result<Jws> Jws::parse(std::string_view compact) {
   QUORATE_TRY(out.nonce, header_text(members, "nonce"));
   QUORATE_TRY(out.key_id, header_text(members, "kid"));
   if (const auto key = members.find("jwk"); key != members.end()) {
-    if (!key->is_object()) return fail(Code::malformed, "the JWS's `jwk` is no object");
+    if (!key->is_object()) return fail(Code::malformed, "the JWS's `jwk` is not an object");
     out.jwk = key->dump();
   }
   return out;

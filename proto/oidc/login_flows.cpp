@@ -136,7 +136,7 @@ Result<Returned> parse_return(std::string_view query) {
   const bool is_short = std::ranges::all_of(
       fields, [](const auto& entry) { return entry.second.size() <= max_value_length; });
   if (!is_short || out.state.empty() || out.code.empty() == out.error.empty()) {
-    return fail(Code::malformed, "this is not what an identity provider answers");
+    return fail(Code::malformed, "this is not a valid response from an identity provider");
   }
   return out;
 }

@@ -212,7 +212,7 @@ const jose::PublicKey* KeySet::find(const std::optional<std::string>& id,
 }
 
 std::string KeySet::failure_reason(const std::optional<std::string>& id) const {
-  if (!id) return "the token names no key, and there is not just one that fits";
+  if (!id) return "the token names no key, and none or several match";
   for (const Skipped& skipped : broken_) {
     if (skipped.id == *id) return "the key " + shown(*id) + " can't be used: " + skipped.why;
   }
@@ -223,7 +223,8 @@ std::string KeySet::failure_reason(const std::optional<std::string>& id) const {
   if (std::find(ids.begin(), ids.end(), *id) != ids.end()) {
     return "there are several keys named " + shown(*id);
   }
-  return "the token is signed with the key " + shown(*id) + ", and there are " + shown(ids);
+  return "the token is signed with the key " + shown(*id) + ", but the known keys are " +
+         shown(ids);
 }
 
 std::optional<std::uint64_t> max_age_of(std::string_view cache_control) {

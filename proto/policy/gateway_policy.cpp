@@ -226,7 +226,7 @@ std::string explain_gateway(const GatewayCard& card) {
             ", client " + request.client_id + "; it can let anybody in\n";
   if (!request.email_domains.empty())
     text += "  addresses   any; at " + joined(request.email_domains) +
-            ", what stands before the @ is a person's name\n";
+            ", the part before the @ is a person's name\n";
   if (!request.group.empty())
     text += "  terminals   for an hour, the group " + request.group + "\n";
   if (!request.first_quorum.empty())
@@ -278,7 +278,7 @@ Status check_gateway(const std::string& name, const GatewayRequest& request) {
   }
   if (request.issuer_url.empty() != request.client_id.empty() ||
       request.issuer_url.empty() != request.claims.empty())
-    return fail(Code::usage, "--issuer, --client-id and --claim belong together");
+    return fail(Code::usage, "--issuer, --client-id and --claim must be given together");
   if (request.issuer_url.empty()) return Done{};
   if (const Status url = oidc::check_issuer_url(request.issuer_url); !url)
     return fail(Code::usage, "--issuer takes " + url.error().message);
@@ -300,7 +300,7 @@ Result<GatewayCard> parse_gateway_card(std::string_view text) {
   encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version"));
   if (version != 1 || client.kind != wire::CardKind::server || client.requests_admin_role)
-    return fail(Code::malformed, "this is no gateway's card that this release can read");
+    return fail(Code::malformed, "this is not a gateway card that this release can read");
   GatewayRequest request;
   for (std::string* field :
        {&request.first_quorum, &request.group, &request.issuer_url, &request.client_id}) {

@@ -161,7 +161,7 @@ std::string format_login(const LoginSettings& login) {
   for (const std::string& claim : {login.trusted_email_claim, login.account_claim}) {
     if (claim.empty()) continue;
     explanation += "\nThe claim `" + printable(claim) +
-                   "` is believed as it stands, so people must not be able to change theirs.";
+                   "` is trusted without checks, so people must not be able to change theirs.";
   }
   explanation += "\nSystem accounts such as root are refused";
   if (!login.system_accounts.empty())

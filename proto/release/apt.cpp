@@ -80,16 +80,16 @@ struct AptReader {
   Status take_field(std::string_view line) {
     const std::string name(line.substr(0, line.find(':')));
     if (name.starts_with("-----BEGIN PGP"))
-      return fail(Code::malformed, "is of a signed file: give Release itself");
+      return fail(Code::malformed, "is from a signed file: give Release itself");
     // A line that begins with a hyphen would need an escape in InRelease.
     if (name.size() == line.size() || !is_word(name, 64, "._-") || name[0] == '-')
-      return fail(Code::malformed, "is no field of a Release, like `Suite: stable`");
+      return fail(Code::malformed, "is not a Release field, like `Suite: stable`");
     const std::string upper = in_upper_case(name);
     if (!seen.insert(upper).second) return fail(Code::malformed, "has " + name + " a second time");
     digits = hash_digits(upper);
     const std::string value(without_blanks(line.substr(name.size() + 1)));
     if (digits != 0 && !value.empty())
-      return fail(Code::malformed, "must end with its colon: the hashes stand below it");
+      return fail(Code::malformed, "must end with its colon: the hashes go below it");
     out.is_narrow &= is_word(name, 64, "-") && name[0] >= 'A' && name[0] <= 'Z' &&
                      (digits != 0 || line == name + ": " + value);
     if (digits == 0) out.fields.emplace_back(name, value);
@@ -134,7 +134,7 @@ Result<AptRelease> read_fields(std::string_view text) {
     if (!parsed) return wrong_line(i, parsed.error().message);
   }
   if (!reader.has_strong_hash)
-    return fail(Code::malformed, "a Release lists files under SHA256 or SHA512");
+    return fail(Code::malformed, "a Release must list files under SHA256 or SHA512");
   return std::move(reader.out);
 }
 

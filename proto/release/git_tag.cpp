@@ -64,12 +64,11 @@ Result<GitTag> parse_tag(std::string_view text) {
   if (gap == std::string_view::npos || head.size() != 4 || !skip(head[0], "object ") ||
       !skip(head[1], "type ") || !skip(head[2], "tag ") || !skip(head[3], "tagger ") ||
       !text.ends_with('\n')) {
-    return fail(Code::malformed, "this is no tag as `git cat-file tag NAME` writes it");
+    return fail(Code::malformed, "this is not a tag as `git cat-file tag NAME` writes it");
   }
   if (!utf8::is_valid(text) || has_hidden_character(bytes_of(text))) {
     return fail(Code::malformed,
-                "a tag is UTF-8 without control characters, and without marks that turn the "
-                "direction of writing");
+                "a tag must be UTF-8 without control characters or text direction marks");
   }
   if (!is_hex(head[0], 40) && !is_hex(head[0], 64)) return wrong_line(0, "has no object id");
   if (std::ranges::count(split("commit tag tree blob", ' '), head[1]) == 0)

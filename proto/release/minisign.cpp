@@ -75,13 +75,13 @@ Result<PublicKey> parse_key(std::string_view text) {
   const auto lines = lines_in(text);
   const Bytes bytes = ssh::from_base64(lines.size() == 1 ? lines[0] : "").value_or(Bytes());
   if (bytes.size() != 42 || !text_of(bytes).starts_with("Ed"))
-    return fail(Code::malformed, "this is no public key of minisign");
+    return fail(Code::malformed, "this is not a minisign public key");
   encoding::Reader in(ByteView(bytes).subspan(2));
   return PublicKey{*in.array<8>("the id"), *in.array<32>("the key")};
 }
 
 Result<Signature> parse_signature(std::string_view text) {
-  const auto error = fail(Code::malformed, "this is no signature of minisign");
+  const auto error = fail(Code::malformed, "this is not a minisign signature");
   const auto lines = lines_in(text);
   if (lines.size() < 3) return error;
   const Bytes first = ssh::from_base64(lines[0]).value_or(Bytes());

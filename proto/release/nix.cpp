@@ -28,7 +28,7 @@ Status check_path(std::string_view path) {
     if (has_name && first != "." && first != "..") return Done{};
   }
   return fail(Code::malformed, "`" + printable(path.substr(0, path_limit)) +
-                                   "` is no store path, /nix/store/HASH-NAME");
+                                   "` is not a store path, /nix/store/HASH-NAME");
 }
 
 // The bytes are a little-endian number, whose highest digit stands first.
@@ -44,7 +44,7 @@ std::string to_nix32(const ByteArray<32>& hash) {
 
 // In any of the spellings that Nix reads.
 Result<ByteArray<32>> parse_nar_hash(std::string_view text) {
-  const auto error = fail(Code::malformed, "NarHash is no SHA-256");
+  const auto error = fail(Code::malformed, "NarHash is not a SHA-256 hash");
   if (!release::skip(text, "sha256:") && !release::skip(text, "sha256-")) return error;
   if (text.size() == 64) return from_hex_exactly<32>(text);
   ByteArray<32> hash{};
@@ -71,12 +71,12 @@ Status check_form(const PathInfo& info) {
   QUORATE_CHECK(check_path(info.path));
   if (info.nar_size == 0) return fail(Code::malformed, "NarSize must be a number above 0");
   if (info.references.size() > UINT16_MAX)
-    return fail(Code::malformed, "a path has at most 65,535 references");
+    return fail(Code::malformed, "a path may have at most 65,535 references");
   std::string_view before;
   for (const std::string& reference : info.references) {
     QUORATE_CHECK(check_path(reference));
     if (reference <= before)
-      return fail(Code::malformed, "references ascend, and each stands once");
+      return fail(Code::malformed, "references must be sorted, without duplicates");
     before = reference;
   }
   return Done{};
@@ -102,7 +102,7 @@ Status check_key_name(std::string_view name) {
   if (!name.empty() && is_printable(name) && name.find_first_of(": ") == std::string_view::npos)
     return Done{};
   return fail(Code::malformed,
-              "the name of a Nix key has neither blank nor colon, like cache.example.org-1");
+              "the name of a Nix key must have no space or colon, like cache.example.org-1");
 }
 
 std::string named_text(std::string_view name, ByteView bytes) {
@@ -118,7 +118,7 @@ Result<Named> parse_named(std::string_view text) {
 }
 
 Result<NarInfo> parse_narinfo(std::string_view text) {
-  if (!text.ends_with('\n')) return fail(Code::malformed, "a .narinfo ends with a line feed");
+  if (!text.ends_with('\n')) return fail(Code::malformed, "a .narinfo must end with a line feed");
   NarInfo out;
   std::map<std::string_view, std::string_view> fields;
   // As Nix reads it: a name up to the next colon, any one character, and the last value counts.
@@ -126,14 +126,14 @@ Result<NarInfo> parse_narinfo(std::string_view text) {
     const std::string_view name = text.substr(0, text.find(':'));
     const std::size_t end = text.find('\n', name.size() + 2);
     if (end == std::string_view::npos)
-      return fail(Code::malformed, "a .narinfo has lines like `NarSize: 120`");
+      return fail(Code::malformed, "a .narinfo must have lines like `NarSize: 120`");
     fields[name] = text.substr(0, end).substr(name.size() + 2);
     text.remove_prefix(end + 1);
     if (name != "Sig") continue;
     if (auto signature = parse_named(fields[name])) out.signatures.push_back(*std::move(signature));
   }
   if (!fields.contains("StorePath"))
-    return fail(Code::malformed, "this is no .narinfo: it has no StorePath");
+    return fail(Code::malformed, "this is not a .narinfo: it has no StorePath");
   out.info.path = fields["StorePath"];
   QUORATE_TRY(out.info.nar_hash, parse_nar_hash(fields["NarHash"]));
   out.info.nar_size = release::decimal(fields["NarSize"]).value_or(0);

@@ -182,7 +182,7 @@ Result<Packets> parse_packets(ByteView bytes) {
   Packets packets;
   while (in.left() > 0) {
     QUORATE_TRY(const std::uint8_t head, in.u8("a packet"));
-    if (head < 0x80) return fail(Code::malformed, "this is no OpenPGP data");
+    if (head < 0x80) return fail(Code::malformed, "this is not OpenPGP data");
     const bool is_new = head >= 0xc0;
     QUORATE_TRY(const std::size_t size, is_new ? new_length(in) : old_length(in, head & 3));
     QUORATE_TRY(const ByteView body, in.raw(size, "an OpenPGP packet"));
@@ -282,7 +282,7 @@ Result<ParsedSignature> parse_signature(const Packet& packet) {
   encoding::Reader in(packet.body);
   QUORATE_TRY(const ByteView head, in.raw(4, "a signature"));
   if (packet.tag != Tag::signature || head[0] != 4)
-    return fail(Code::malformed, "this is no OpenPGP signature of version 4");
+    return fail(Code::malformed, "this is not an OpenPGP signature of version 4");
   ParsedSignature out;
   out.type = static_cast<Type>(head[1]);
   QUORATE_CHECK(read_area(in, out));

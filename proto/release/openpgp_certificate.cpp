@@ -52,22 +52,22 @@ Status check_form(const SelfSignature& self) {
     return fail(Code::malformed, "there is no such reason for a revocation");
   if (self.revoked != Revoked::no) {
     if (self.expires == 0 && self.user_id.empty()) return Done{};
-    return fail(Code::malformed, "a revocation has neither an end nor a user id");
+    return fail(Code::malformed, "a revocation must have no expiry and no user id");
   }
   if (self.user_id.size() <= user_id_limit) return Done{};
-  return fail(Code::malformed, "a user id has at most 2,048 bytes");
+  return fail(Code::malformed, "a user id may have at most 2,048 bytes");
 }
 
 Status check_times(const SelfSignature& self, std::uint64_t requested_s) {
   if (self.created > self.time || self.time > requested_s) {
     return fail(Code::validity_not_allowed,
-                "a self-signature's time lies between the key's creation and the request");
+                "a self-signature's time must lie between the key's creation and the request");
   }
   if (self.expires == 0 ||
       (self.expires > requested_s && self.expires - self.created <= UINT32_MAX))
     return Done{};
   return fail(Code::validity_not_allowed,
-              "a key expires after the request, and within 136 years of its creation");
+              "a key must expire after the request, and within 136 years of its creation");
 }
 
 Draft draft_of(const SelfSignature& self, const ssh::PublicKey& root) {
@@ -123,8 +123,8 @@ Status Certificate::check_fits(const SelfSignature& self) const {
   const std::string id = user_id();
   const auto has_it = [&](const auto& entry) { return entry.first.user_id == self.user_id; };
   if (id.empty() || self.user_id.empty() || std::ranges::any_of(signatures, has_it)) return Done{};
-  return fail(Code::field_not_allowed,
-              "user id: the root keeps its first, " + printable(id.substr(0, plain_user_id_limit)));
+  return fail(Code::field_not_allowed, "user id: the root keeps its first user id, " +
+                                           printable(id.substr(0, plain_user_id_limit)));
 }
 
 Status Certificate::merge(const Certificate& other) {
@@ -135,9 +135,9 @@ Status Certificate::merge(const Certificate& other) {
 
 Result<Certificate> verify_certificate(ByteView bytes, const ssh::PublicKey& root) {
   if (bytes.size() > certificate_limit)
-    return fail(Code::too_large, "a root's certificate has at most 64 KiB");
+    return fail(Code::too_large, "a root's certificate may have at most 64 KiB");
   const auto foreign = fail(
-      Code::malformed, "this is no certificate as `quorate root certify` makes it for this root");
+      Code::malformed, "this is not a certificate that `quorate root certify` made for this root");
   QUORATE_TRY(const Packets packets, parse_packets(bytes));
   const std::optional<Key> key = packets.size() < 2 ? std::nullopt : key_in(packets.front());
   if (!key || key->root != root) return foreign;
@@ -152,7 +152,7 @@ Result<Certificate> verify_certificate(ByteView bytes, const ssh::PublicKey& roo
     QUORATE_TRY(const SelfSignature self, self_signature_in(parsed, *key, user_id));
     if (parsed.value.empty() || !out.signatures.emplace(self, parsed.value).second) return foreign;
     if (!is_signed_by(root, draft_of(self, root).message, parsed.value)) {
-      return fail(Code::signature_invalid, "a self-signature of the certificate does not hold");
+      return fail(Code::signature_invalid, "a self-signature of the certificate does not verify");
     }
   }
   if (text_of(encode(out.packets())) != text_of(bytes)) return foreign;

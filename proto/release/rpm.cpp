@@ -44,10 +44,11 @@ using RpmEntries = std::map<std::uint32_t, RpmEntry>;
 
 Result<RpmEntries> read_entries(encoding::Reader& in, std::uint32_t region) {
   if (in.u64("the magic").value_or(0) != header_magic)
-    return fail(Code::malformed, "this is no rpm header");
+    return fail(Code::malformed, "this is not an rpm header");
   QUORATE_TRY(const std::uint32_t count, in.u32("the number of entries"));
   QUORATE_TRY(const std::uint32_t size, in.u32("the header's size"));
-  if (count > max_entries) return fail(Code::too_large, "an rpm header has at most 1,000 entries");
+  if (count > max_entries)
+    return fail(Code::too_large, "an rpm header may have at most 1,000 entries");
   if (size > max_header_size) return fail(Code::too_large, "an rpm header has more than 16 MiB");
   QUORATE_TRY(const ByteView table,
               in.raw(std::size_t{count} * entry_size, "the header's entries"));
@@ -132,7 +133,7 @@ Result<RpmHeader> parse_rpm_header(ByteView header) {
     // Four of these fit a name that a hand-over carries.
     if (!is_word(value, 250, "._+~^%{}-")) {
       return fail(Code::malformed,
-                  "a package's name, version, release and architecture are 1 to 250 letters, "
+                  "a package's name, version, release and architecture must be 1 to 250 letters, "
                   "digits and ._+~^%{}-");
     }
     is_narrow &= is_word(value.substr(0, 1), 1, "") && is_word(value, 128, "._+~^-");
@@ -153,7 +154,7 @@ Result<RpmHeader> parse_rpm_header(ByteView header) {
 bool is_rpm(ByteView file) { return text_of(file).starts_with("\xed\xab\xee\xdb"); }
 
 Result<RpmPackage> split_rpm(ByteView file) {
-  if (!is_rpm(file)) return fail(Code::malformed, "this is no rpm package");
+  if (!is_rpm(file)) return fail(Code::malformed, "this is not an rpm package");
   encoding::Reader in(file);
   RpmPackage out;
   QUORATE_TRY(out.lead, in.raw(lead_size, "the package's lead"));

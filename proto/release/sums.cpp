@@ -72,7 +72,7 @@ Result<std::string> listed_name(std::string_view written) {
   }
   std::string name = joined(parts, "/");
   if (name == "-") return line_error("stands for standard input: give sha256sum the file's name");
-  if (name.starts_with('*')) return line_error("begins with the mark of binary mode");
+  if (name.starts_with('*')) return line_error("begins with `*`, the mark of binary mode");
   if (name.size() > max_listed_name_length) return line_error("has more than 1,000 bytes");
   return name;
 }
@@ -86,7 +86,7 @@ Result<Sums> parse_sums(std::string_view text) {
     const std::string_view written = lines[i];
     if (written.empty()) continue;
     if (written.starts_with('#'))
-      return wrong_line(i, "is a comment, which no policy could judge: take it out");
+      return wrong_line(i, "is a comment, which no policy could check: take it out");
     if (written.starts_with('\\'))
       return wrong_line(i, "has a name with a backslash or a line feed: rename the file");
     const std::optional<SumsLine> line = split_sums_line(written);
@@ -95,7 +95,8 @@ Result<Sums> parse_sums(std::string_view text) {
       return wrong_line(i, "is not a hash and a name as `sha256sum` or `sha512sum` write them");
     // After a line with one blank, sha256sum takes a second blank or a star for a part of the name.
     if (line->tag.empty()) widths.insert(line->mark.size());
-    if (widths.size() > 1) return wrong_line(i, "has another number of blanks than those above");
+    if (widths.size() > 1)
+      return wrong_line(i, "has a different number of blanks than the lines above");
     QUORATE_TRY(std::string name, listed_name(line->name));
     const std::string hash = in_lower_case(line->hash);
     const auto [known, is_new] = hashes.emplace(remembered_name(name, *function), hash);
@@ -104,7 +105,8 @@ Result<Sums> parse_sums(std::string_view text) {
     out.is_narrow &= is_new && is_hex(line->hash, 64) && line->mark == "  " && name == line->name &&
                      is_path(name, "._+~@/-");
     if (is_new) out.files.push_back({std::move(name), *function, hash});
-    if (out.files.size() > max_sums) return fail(Code::too_large, "a list has at most 1,000 files");
+    if (out.files.size() > max_sums)
+      return fail(Code::too_large, "a list may have at most 1,000 files");
   }
   if (out.files.empty()) return fail(Code::malformed, "the list names no file");
   return out;

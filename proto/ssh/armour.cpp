@@ -95,12 +95,12 @@ Result<Bytes> from_armour(std::string_view label, std::string_view text, std::si
     const bool has_decisions = tidied.find("BEGIN " + std::string(label)) != std::string::npos;
     return fail(Code::malformed,
                 "there is no line " + begin + " in it" +
-                    (has_decisions ? ": a program made other dashes of its hyphens" : ""));
+                    (has_decisions ? ": a program replaced its hyphens with other dashes" : ""));
   }
   const std::size_t inside = start + begin.size();
   if (tidied.find(begin, inside) != std::string::npos) {
-    return fail(Code::malformed, "it holds more than one text from " + begin +
-                                     " on: keep each in a file of its own");
+    return fail(Code::malformed,
+                "it holds more than one " + begin + " block: keep each in a file of its own");
   }
   const std::string end = end_of(label);
   const std::size_t stop = tidied.find(end, inside);
@@ -113,8 +113,8 @@ Result<Bytes> from_armour(std::string_view label, std::string_view text, std::si
   const Result<Bytes> bytes = from_base64(encoded);
   if (!bytes || bytes->empty()) {
     return fail(Code::malformed,
-                "what stands between the lines BEGIN and END is not whole base64: "
-                "something was lost or changed on the way");
+                "the text between the lines BEGIN and END is not valid base64: something was lost "
+                "or changed on the way");
   }
   if (bytes->size() > limit) return larger_than(limit);
   return *bytes;
@@ -150,7 +150,7 @@ Result<Line> from_line(std::string_view text, std::size_t limit) {
   if (blob.size() > limit) return larger_than(limit);
   QUORATE_TRY(const std::string inner_type, Reader(blob).text(limit, "the type"));
   if (inner_type != type) {
-    return fail(Code::malformed, "the line names another type than its base64");
+    return fail(Code::malformed, "the type on the line does not match the type in its base64");
   }
   return Line{std::string(type), std::move(blob), std::string(comment)};
 }

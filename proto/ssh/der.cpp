@@ -15,7 +15,7 @@ Unexpected<Error> not_der(const std::string& problem) {
 }  // namespace
 
 Result<ByteView> Reader::value(Tag tag) {
-  if (rest_.size() < 2 || !is_at(tag)) return not_der("another type than expected");
+  if (rest_.size() < 2 || !is_at(tag)) return not_der("an unexpected type");
   std::size_t size = rest_[1];
   std::size_t header = 2;
   if (size >= 0x80) {
@@ -24,7 +24,7 @@ Result<ByteView> Reader::value(Tag tag) {
     size = 0;
     for (std::size_t i = 0; i < octets; ++i) size = size << 8 | rest_[2 + i];
     header += octets;
-    if (size < 0x80 || rest_[2] == 0) return not_der("a length in a long form");
+    if (size < 0x80 || rest_[2] == 0) return not_der("a length that is not minimally encoded");
   }
   if (rest_.size() - header < size) return not_der("it ends early");
   const ByteView out = rest_.subspan(header, size);
@@ -36,12 +36,13 @@ Result<ByteView> Reader::magnitude() {
   QUORATE_TRY(const ByteView bytes, value(Tag::integer));
   if (bytes.empty() || (bytes[0] & 0x80) != 0) return not_der("an integer that is negative");
   if (bytes[0] != 0) return bytes;
-  if (bytes.size() > 1 && (bytes[1] & 0x80) == 0) return not_der("an integer in a long form");
+  if (bytes.size() > 1 && (bytes[1] & 0x80) == 0)
+    return not_der("an integer that is not minimally encoded");
   return bytes.subspan(1);
 }
 
 Status Reader::finish() const {
-  return rest_.empty() ? Status(Done{}) : Status(not_der("something follows"));
+  return rest_.empty() ? Status(Done{}) : Status(not_der("trailing data"));
 }
 
 Result<ByteView> only_sequence(ByteView bytes) {
@@ -113,7 +114,7 @@ Result<PublicKey> key_of_spki(ByteView der) {
   QUORATE_TRY(ByteView bits, parts.value(der::Tag::bit_string));
   QUORATE_CHECK(parts.finish());
   if (bits.empty() || bits[0] != 0)
-    return fail(Code::malformed, "the DER: a key of a broken number of bytes");
+    return fail(Code::malformed, "the DER: the key is not a whole number of bytes");
   bits = bits.subspan(1);
   if (is_same(algorithm, rsa_algorithm)) {
     QUORATE_TRY(const Bytes blob, rsa_blob(bits));

@@ -103,8 +103,8 @@ bool names_certificate(std::string_view line) {
 // Of what looked like a key, and is none.
 Unexpected<Error> damaged(Error error) {
   if (error.code == Code::malformed) {
-    error.message =
-        "the key is not whole, was a part lost, or its line broken in two? (" + error.message + ")";
+    error.message = "the key is incomplete: was a part lost, or its line broken in two? (" +
+                    error.message + ")";
   }
   return Unexpected(std::move(error));
 }
@@ -138,7 +138,7 @@ Result<PublicKey> read_signing_key(std::string_view text) {
 
 Result<ParsedCertificate> read_certificate(std::string_view text) {
   QUORATE_TRY(const std::string found, find_line(text));
-  if (!names_certificate(found)) return no_key("this is a key, and no certificate");
+  if (!names_certificate(found)) return no_key("this is a key, not a certificate");
   return ParsedCertificate::parse_line(found);
 }
 

@@ -66,8 +66,8 @@ Result<Network> Network::read(std::string_view text) {
   std::optional<Written> written = read_written(text);
   if (!written) {
     return fail(Code::usage, "`" + printable(text) +
-                                 "` is no network: write one as 10.0.0.0/8 or 2001:db8::/32, and a "
-                                 "single address as 10.1.2.3");
+                                 "` is not a network: write one as 10.0.0.0/8 or 2001:db8::/32, "
+                                 "and a single address as 10.1.2.3");
   }
   const bool is_whole = clear_after_length(*written);
   const Network network(written->address, written->size, written->length);

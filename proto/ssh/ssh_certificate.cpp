@@ -281,7 +281,7 @@ Status check_value(const Option& option) {
 Status check_order(std::string_view before, std::string_view name) {
   if (name <= before) {
     return malformed("the option " + std::string(name) +
-                     " is out of order: ascending by byte, each once");
+                     " is out of order: options must be sorted, without duplicates");
   }
   return Done{};
 }
@@ -335,7 +335,7 @@ std::uint64_t derived_serial(const ByteArray<32>& root_id, const ByteArray<32>& 
 Result<Bytes> to_be_signed(const CertificateFields& fields, const PublicKey& ca,
                            const ByteArray<32>& nonce, std::uint64_t serial) {
   QUORATE_CHECK(check(fields, ca));
-  if (serial == 0) return fail(Code::malformed, "a certificate never has the serial 0");
+  if (serial == 0) return fail(Code::malformed, "a certificate must not have the serial 0");
   QUORATE_TRY(const KeyFields subject, read_key_fields(fields.subject));
   const std::size_t type_size = 4 + type_name(subject.kind).size();
   constexpr std::size_t usual_size = 512;
@@ -390,7 +390,7 @@ Result<ParsedCertificate> ParsedCertificate::parse(ByteView blob) {
   QUORATE_TRY(const Bytes rebuilt,
               ssh::to_be_signed(parsed.fields, parsed.ca, parsed.nonce, parsed.serial));
   if (!std::equal(rebuilt.begin(), rebuilt.end(), signed_part.begin(), signed_part.end())) {
-    return fail(Code::malformed, "the certificate is not in the one form of its content");
+    return fail(Code::malformed, "the certificate is not canonically encoded");
   }
   const auto verification = verify(parsed.ca, parsed.signature, signed_part);
   if (!verification && verification.error().code != Code::signature_invalid) {
@@ -445,7 +445,7 @@ Status check_form(const CertificateFields& fields) {
   QUORATE_CHECK(check_extensions(fields.extensions));
   if (fields.type == CertificateType::host &&
       !(fields.critical.empty() && fields.extensions.empty())) {
-    return malformed("a host certificate has neither critical options nor extensions");
+    return malformed("a host certificate may have neither critical options nor extensions");
   }
   return Done{};
 }
@@ -465,7 +465,7 @@ Status check_rules(const CertificateFields& fields, const PublicKey& ca) {
   }
   for (const std::string& extension : fields.extensions) {
     if (!is_extension(split_extension(extension).name)) {
-      return fail(Code::option_not_allowed, "the extension " + extension + " is not issued");
+      return fail(Code::option_not_allowed, "the extension " + extension + " is not supported");
     }
   }
   return Done{};

@@ -40,17 +40,18 @@ constexpr Curve p521{"nistp521", NID_secp521r1, 66};
 Result<ByteView> read_ed25519_point(Reader& reader) {
   QUORATE_TRY(const ByteView point, reader.string(no_limit, "the Ed25519 point"));
   if (point.size() != crypto_sign_PUBLICKEYBYTES) {
-    return fail(Code::malformed, "an Ed25519 point has 32 bytes");
+    return fail(Code::malformed, "an Ed25519 point must have 32 bytes");
   }
   return point;
 }
 
 Result<ByteView> read_ecdsa_point(Reader& reader, const Curve& curve) {
   QUORATE_TRY(const ByteView named, reader.string(no_limit, "the curve's name"));
-  if (text_of(named) != curve.name) return fail(Code::malformed, "the curve is not the type's");
+  if (text_of(named) != curve.name)
+    return fail(Code::malformed, "the curve does not match the key type");
   QUORATE_TRY(const ByteView point, reader.string(no_limit, "the ECDSA point"));
   if (point.size() != 1 + 2 * curve.coordinate || point.front() != 0x04) {
-    return fail(Code::malformed, "an ECDSA point is 04 and two coordinates of " +
+    return fail(Code::malformed, "an ECDSA point must be 04 and two coordinates of " +
                                      std::to_string(curve.coordinate) + " bytes");
   }
   return point;
@@ -173,7 +174,7 @@ Unexpected<Error> invalid(std::string message) {
 
 Status check_ed25519(const KeyFields& key, ByteView signature, ByteView message) {
   if (signature.size() != ed25519_signature_size) {
-    return fail(Code::malformed, "an Ed25519 signature has 64 bytes");
+    return fail(Code::malformed, "an Ed25519 signature must have 64 bytes");
   }
   if (!ed25519::verifies_for(key.point, message, signature)) {
     return invalid("the Ed25519 signature does not verify");
@@ -404,7 +405,7 @@ Result<Verification> verify(const PublicKey& key, ByteView signature_blob, ByteV
   QUORATE_TRY(const ByteView name, reader.string(no_limit, "the signature's name"));
   if (!may_be_named(key.kind(), text_of(name))) {
     return invalid("a key of type " + std::string(type_name(key.kind())) +
-                   " does not sign under the signature's name (ssh-rsa would be SHA-1, and FIDO's "
+                   " can't use this signature algorithm (ssh-rsa would be SHA-1, and FIDO's "
                    "browser form is not accepted)");
   }
   QUORATE_TRY(const ByteView signature, reader.string(no_limit, "the signature"));

@@ -72,7 +72,8 @@ Result<Sshsig> read(ByteView blob) {
 
 Status check_hash(MessageHash hash) {
   if (hash != MessageHash::sha512) {
-    return fail(Code::evidence_malformed, "SSHSIG: evidence is signed over sha512, not sha256");
+    return fail(Code::evidence_malformed,
+                "SSHSIG: evidence must be signed over sha512, not sha256");
   }
   return Done{};
 }

@@ -48,7 +48,7 @@ Result<std::vector<std::string>> read_text_list(JsonFields& fields, const std::s
     return fail(Code::too_large, name + " has more than " + std::to_string(max_size) + " entries");
   std::vector<std::string> texts;
   for (const element entry : list) {
-    if (!entry.is_string()) return fail(Code::malformed, name + " must be a list of texts");
+    if (!entry.is_string()) return fail(Code::malformed, name + " must be a list of strings");
     texts.emplace_back(entry.get_string().value());
   }
   return texts;
@@ -124,7 +124,7 @@ struct AccessFormat final : PayloadFormat<Access, payload_limit> {
     // Whoever may choose his name at a provider would have somebody's certificate revoked with him.
     if (payload.sub_id.starts_with(revoked_certificate_prefix)) {
       return fail(Code::field_not_allowed,
-                  "sub.id begins with `X509:`, as revoked certificates do");
+                  "sub.id begins with `X509:`, which is reserved for revoked certificates");
     }
     return Done{};
   }

@@ -56,7 +56,8 @@ Status check_names_and_numbers(std::span<const Entry> entries) {
                                         : !encoding::is_person_name(entry.name))
       return fail(Code::malformed, "`" + printable(entry.name) + "` is not a name for this entry");
     if (i > 0 && entries[i - 1].name >= entry.name)
-      return fail(Code::malformed, "the entries of a change must ascend by name, each once");
+      return fail(Code::malformed,
+                  "the entries of a change must be sorted by name, without duplicates");
     if (entry.number == 0) return fail(Code::malformed, "entries are numbered from 1");
   }
   return Done{};
@@ -74,7 +75,7 @@ Result<Entry> read_entry(encoding::Reader& in) {
     QUORATE_TRY(const ByteView value, in.blob(max_payload_size, "an attribute's value"));
     Attribute attribute{Field{field}, std::string(text_of(value))};
     if (i > 0 && attribute <= *entry.attributes.rbegin())
-      return fail(Code::malformed, "attributes must ascend, each once");
+      return fail(Code::malformed, "attributes must be sorted, without duplicates");
     entry.attributes.insert(std::move(attribute));
   }
   return entry;
@@ -110,7 +111,7 @@ struct ChangeFormat final : statement::FormatOf<statement::Change> {
   }
 
   Status check_form(const Statement& change) const override {
-    if (!change.profile.empty()) return fail(Code::malformed, "a change names no profile");
+    if (!change.profile.empty()) return fail(Code::malformed, "a change must not name a profile");
     QUORATE_TRY(const Entries entries, decode(body(change).payload));
     return check(entries);
   }
@@ -159,12 +160,12 @@ Result<Entries> decode(ByteView payload) {
 
 Status check(std::span<const Entry> entries) {
   if (entries.size() > max_entries)
-    return fail(Code::too_large, "a change has at most 1,000 entries; make several");
+    return fail(Code::too_large, "a change may have at most 1,000 entries; make several");
   QUORATE_CHECK(check_names_and_numbers(entries));
   for (const Entry& entry : entries) {
     const std::string name = display_name(entry.name);
     if (entry.attributes.size() > max_attributes)
-      return fail(Code::too_large, name + ": an entry has at most 2,048 attributes");
+      return fail(Code::too_large, name + ": an entry may have at most 2,048 attributes");
     if (!has_known_form(entry))
       return fail(Code::malformed, name + ": the entry's name or fields do not fit its type");
     if (entry.type == EntryType::claim && entries.size() > 1)
@@ -175,7 +176,7 @@ Status check(std::span<const Entry> entries) {
     }
   }
   if (encode(entries).size() <= max_payload_size) return Done{};
-  return fail(Code::too_large, "a change has at most 760 KiB; make several");
+  return fail(Code::too_large, "a change may have at most 760 KiB; make several");
 }
 
 bool has_known_form(const Entry& entry) {

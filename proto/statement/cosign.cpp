@@ -38,7 +38,7 @@ Result<CosignSubject> read_in_toto_subject(simdjson::dom::element value) {
   QUORATE_TRY(const std::optional<std::string> name, fields.text_if_present("name"));
   subject.name = name.value_or("");
   if (subject.name.size() > max_cosign_name_size)
-    return fail(Code::too_large, "subject.name has at most 1,024 bytes");
+    return fail(Code::too_large, "subject.name may have at most 1,024 bytes");
   if (!utf8::is_printable(subject.name))
     return fail(Code::malformed, "subject.name must be printable");
   QUORATE_TRY(subject.annotations, read_annotations(fields, "annotations"));

@@ -43,11 +43,12 @@ bool names_requester(const Evidence& evidence) {
 // 200, and the forms: 201.
 Result<Gathered> gather(const Request& request) {
   if (has_acme(request)) {
-    return fail(Code::evidence_malformed,
-                "ACME evidence stands alone, and only under a certificate that was ordered");
+    return fail(
+        Code::evidence_malformed,
+        "ACME evidence must be the only evidence, and is only valid for an ordered certificate");
   }
   if (std::none_of(request.evidence.begin(), request.evidence.end(), names_requester)) {
-    return fail(Code::evidence_missing, "the request carries no evidence of who asks");
+    return fail(Code::evidence_missing, "the request carries no evidence of who made it");
   }
   Gathered out;
   for (std::size_t i = 0; i < request.evidence.size(); ++i) {
@@ -65,7 +66,7 @@ Result<Gathered> gather(const Request& request) {
     } else if (type == oidc_evidence) {
       out.tokens.push_back({i, text_of(data)});
     } else {
-      return fail(Code::evidence_malformed, "there is no evidence of type " + std::to_string(type));
+      return fail(Code::evidence_malformed, "unknown evidence type " + std::to_string(type));
     }
   }
   return out;
@@ -99,7 +100,7 @@ Result<std::vector<std::string>> look_up(const std::vector<Signature>& signature
     std::optional<std::string> person = people.person_of(signature.sshsig.key);
     if (!person) {
       return fail(Code::key_unknown,
-                  "the key " + signature.sshsig.key.fingerprint() + " is nobody's here");
+                  "the key " + signature.sshsig.key.fingerprint() + " is not known here");
     }
     persons.push_back(*std::move(person));
   }
@@ -138,7 +139,7 @@ Status validate_tokens(const Gathered& gathered, std::string_view nonce, const T
   for (const Token& token : gathered.tokens) {
     const bool is_ascii = std::all_of(token.text.begin(), token.text.end(),
                                       [](char c) { return c > 0x20 && c < 0x7f; });
-    if (!is_ascii) return fail(Code::token_invalid, "a token is ASCII without blanks");
+    if (!is_ascii) return fail(Code::token_invalid, "a token must be ASCII without spaces");
     QUORATE_TRY(TokenFacts facts, tokens.judge(token.text, nonce));
     std::string person = facts.person;
     requesters.push_back(

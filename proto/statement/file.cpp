@@ -14,7 +14,7 @@ struct FileFormat final : FormatOf<File> {
     File out{};
     QUORATE_TRY(out.name_space, in.text(namespace_limit, "the namespace"));
     QUORATE_TRY(const std::uint8_t hash, in.u8("the hash"));
-    if (hash != sha512) return fail(Code::malformed, "a file's hash is SHA-512, which is 1");
+    if (hash != sha512) return fail(Code::malformed, "a file's hash algorithm must be 1 (SHA-512)");
     QUORATE_TRY(out.sha512, in.array<64>("the file's hash"));
     QUORATE_TRY(out.size, in.u64("the file's size"));
     QUORATE_TRY(out.label, in.text(label_limit, "the label"));
@@ -33,14 +33,14 @@ struct FileFormat final : FormatOf<File> {
 
   Status check_form(const Statement& statement) const override {
     if (is_namespace(body(statement).name_space)) return Done{};
-    return fail(Code::malformed, "a namespace is 1 to 64 of A-Z, a-z, 0-9 and ._@:/+-");
+    return fail(Code::malformed, "a namespace must be 1 to 64 of A-Z, a-z, 0-9 and ._@:/+-");
   }
 
   Status check_fields(const Statement& statement, const RootKey& /*root*/) const override {
     const std::string& name_space = body(statement).name_space;
     if (!is_reserved_namespace(name_space)) return Done{};
     return fail(Code::namespace_not_allowed,
-                "the namespace " + name_space + " is reserved: it would pass for another use");
+                "the namespace " + name_space + " is reserved for another use");
   }
 
   Result<Bytes> to_be_signed(const Statement& statement, const RootKey& /*root*/) const override {

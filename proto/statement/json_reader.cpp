@@ -74,7 +74,7 @@ Result<element> JsonFields::take(const char* field) {
 
 Result<std::string> JsonFields::text(const char* field) {
   QUORATE_TRY(const element value, take(field));
-  if (!value.is_string()) return wrong(field, "must be a text");
+  if (!value.is_string()) return wrong(field, "must be a string");
   return std::string(value.get_string().value());
 }
 

@@ -57,7 +57,7 @@ Result<Request> decode_request(ByteView request) {
   encoding::Reader in(request);
   QUORATE_TRY(const std::uint8_t version, in.u8("the request's version"));
   if (version != 1) {
-    return fail(Code::malformed, "there is no request version " + std::to_string(version));
+    return fail(Code::malformed, "unknown request version " + std::to_string(version));
   }
   QUORATE_TRY(const ByteView statement, in.blob(largest_statement, "the statement"));
   if (request.size() > request_size_limit(statement))
@@ -74,7 +74,7 @@ Result<Request> decode_request(ByteView request) {
 
   for (std::size_t i = 1; i < out.evidence.size(); ++i) {
     if (!(out.evidence[i - 1] < out.evidence[i])) {
-      return fail(Code::malformed, "evidence ascends by type and data, each once");
+      return fail(Code::malformed, "evidence must be sorted by type and data, without duplicates");
     }
   }
   for (const Evidence& evidence : out.evidence) QUORATE_CHECK(check_evidence_times(evidence));
@@ -97,7 +97,7 @@ Bytes encode(const Request& request) {
 
 Status add_evidence(Request& request, Evidence evidence) {
   if (evidence.data.size() > data_limit(evidence.type)) {
-    return fail(Code::too_large, "this evidence has at most " +
+    return fail(Code::too_large, "this evidence may have at most " +
                                      std::to_string(data_limit(evidence.type)) + " bytes");
   }
   QUORATE_CHECK(check_evidence_times(evidence));
@@ -105,7 +105,7 @@ Status add_evidence(Request& request, Evidence evidence) {
       std::lower_bound(request.evidence.begin(), request.evidence.end(), evidence);
   if (position != request.evidence.end() && *position == evidence) return Done{};
   if (request.evidence.size() == evidence_limit) {
-    return fail(Code::too_large, "a request holds at most " + std::to_string(evidence_limit) +
+    return fail(Code::too_large, "a request may hold at most " + std::to_string(evidence_limit) +
                                      " pieces of evidence");
   }
   const std::size_t limit = request_size_limit(request.statement);
@@ -145,7 +145,7 @@ ByteArray<approval_size> encode(const Approval& approval) {
 
 Result<Approval> decode_approval(ByteView approval) {
   if (approval.size() != approval_size) {
-    return fail(Code::evidence_malformed, "an approval has " + std::to_string(approval_size) +
+    return fail(Code::evidence_malformed, "an approval must have " + std::to_string(approval_size) +
                                               " bytes, not " + std::to_string(approval.size()));
   }
   encoding::Reader in(approval);
@@ -163,14 +163,14 @@ Result<Approval> decode_approval(ByteView approval) {
 
 Status check_approval_time(const Approval& approval, std::uint64_t now_s) {
   if (now_s < approval.time && approval.time - now_s > clock_skew_s) {
-    return fail(Code::approval_expired, "the approval's time has not begun: its maker's clock is " +
+    return fail(Code::approval_expired, "the approval is not valid yet: the approver's clock is " +
                                             text::format_span(approval.time - now_s) +
                                             " ahead of this one");
   }
   if (now_s >= approval.expires) return fail(Code::approval_expired, "the approval has expired");
   // Now expires > time - 120, so a difference can only be negative by the allowed skew.
   if (approval.expires > approval.time && approval.expires - approval.time > longest_approval_s) {
-    return fail(Code::approval_expired, "an approval counts for at most seven days");
+    return fail(Code::approval_expired, "an approval may be valid for at most seven days");
   }
   return Done{};
 }

@@ -27,7 +27,7 @@ Status check_person(std::string_view person) {
     return fail(Code::malformed, "a revoked person's name must be printable ASCII");
   }
   if (person.size() > person_limit) {
-    return fail(Code::too_large, "a revoked person's name has at most 320 characters");
+    return fail(Code::too_large, "a revoked person's name may have at most 320 characters");
   }
   return Done{};
 }
@@ -52,7 +52,8 @@ Result<RevocationEntry> read_entry(element entry) {
     out.type = RevocationType::serial;
     QUORATE_CHECK(parse_serial(out.value));
   } else {
-    return fail(Code::malformed, "a revocation entry's type is key, person, request or serial");
+    return fail(Code::malformed,
+                "a revocation entry's type must be key, person, request or serial");
   }
   return out;
 }
@@ -115,13 +116,13 @@ std::string_view name(RevocationType type) {
 Result<Hash> parse_fingerprint(std::string_view text) {
   if (!text.starts_with(fingerprint_prefix) ||
       text.size() != fingerprint_prefix.size() + fingerprint_characters) {
-    return fail(Code::malformed, "an SSH fingerprint is SHA256: and 43 characters of base64");
+    return fail(Code::malformed, "an SSH fingerprint must be SHA256: and 43 characters of base64");
   }
   const std::string padded = std::string(text.substr(fingerprint_prefix.size())) + "=";
   QUORATE_TRY(const Bytes bytes, ssh::from_base64(padded));
   Hash out{};
   if (bytes.size() != out.size()) {
-    return fail(Code::malformed, "an SSH fingerprint has 32 bytes");
+    return fail(Code::malformed, "an SSH fingerprint must have 32 bytes");
   }
   std::copy(bytes.begin(), bytes.end(), out.begin());
   return out;
@@ -130,14 +131,14 @@ Result<Hash> parse_fingerprint(std::string_view text) {
 Result<RevokedSerial> parse_serial(std::string_view value) {
   constexpr std::size_t root_digits = 64;
   if (value.size() <= root_digits + 1 || value[root_digits] != ':') {
-    return fail(Code::malformed, "a revoked serial is a root id in hex, a colon and a number");
+    return fail(Code::malformed, "a revoked serial must be a root id in hex, a colon and a number");
   }
   RevokedSerial out{};
   QUORATE_TRY(out.root_id, from_hex_exactly<32>(value.substr(0, root_digits)));
   const std::string_view digits = value.substr(root_digits + 1);
   out.serial = whole_number(digits).value_or(0);
   if (std::to_string(out.serial) != digits || out.serial == 0) {
-    return fail(Code::malformed, "a serial is 1 to 2^64-1 without leading zeros");
+    return fail(Code::malformed, "a serial must be 1 to 2^64-1 without leading zeros");
   }
   return out;
 }
@@ -158,7 +159,8 @@ Result<RevocationContents> parse_revocation(ByteView payload) {
   for (const element entry : entries) {
     QUORATE_TRY(RevocationEntry read, read_entry(entry));
     if (!out.entries.empty() && !ascends(out.entries.back(), read)) {
-      return fail(Code::malformed, "revocation entries ascend by type and value, each once");
+      return fail(Code::malformed,
+                  "revocation entries must be sorted by type and value, without duplicates");
     }
     out.entries.push_back(std::move(read));
   }
@@ -215,15 +217,15 @@ Result<Batch> decode_batch(ByteView bytes) {
   Batch batch{};
   QUORATE_TRY(batch.root_id, in.array<32>("the batch's root"));
   QUORATE_TRY(const std::uint16_t count, in.count(max_per_batch, "a batch"));
-  if (count == 0) return fail(Code::malformed, "a batch has at least one certificate");
+  if (count == 0) return fail(Code::malformed, "a batch needs at least one certificate");
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const ByteView read, in.blob(x509::serial_limit, "a serial"));
     QUORATE_TRY(const std::uint64_t until, in.u64("until"));
     const std::optional<PackedSerial> serial = PackedSerial::of(read);
     if (!serial || until == 0 || until > latest_until)
-      return fail(Code::malformed, "a batch has a serial or a time that no list could have");
+      return fail(Code::malformed, "a batch has a serial or a time that is out of range");
     if (i > 0 && !(batch.certificates.back().serial < *serial))
-      return fail(Code::malformed, "the serials of a batch ascend, each once");
+      return fail(Code::malformed, "the serials of a batch must be sorted, without duplicates");
     batch.certificates.push_back({*serial, until});
   }
   QUORATE_CHECK(in.finish("the batch"));

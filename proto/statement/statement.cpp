@@ -37,12 +37,12 @@ Result<Kind> read_kind(Reader& in, std::size_t statement_size) {
 
 Result<Statement> read_layout(ByteView statement) {
   if (statement.size() > largest_statement) {
-    return fail(Code::too_large, "the statement is too large: it has at most 768 KiB");
+    return fail(Code::too_large, "the statement is too large: it may have at most 768 KiB");
   }
   Reader in(statement);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version"));
   if (version != 1) {
-    return fail(Code::malformed, "there is no statement version " + std::to_string(version));
+    return fail(Code::malformed, "unknown statement version " + std::to_string(version));
   }
   Statement out{};
   QUORATE_TRY(out.kind, read_kind(in, statement.size()));
@@ -110,21 +110,24 @@ Result<Statement> parse(ByteView statement) {
     return fail(Code::malformed, "the window ends after the year 9999");
   }
   if (out.not_before >= out.not_after) {
-    return fail(Code::malformed, "the window has no length: not_before must be below not_after");
+    return fail(Code::malformed,
+                "the validity window is empty: not_before must be below not_after");
   }
   if (out.chosen && (out.chosen->serial == 0 || out.chosen->serial > last_chosen_serial)) {
-    return fail(Code::malformed, "a chosen serial is 1 to " + std::to_string(last_chosen_serial));
+    return fail(Code::malformed,
+                "a chosen serial must be 1 to " + std::to_string(last_chosen_serial));
   }
   QUORATE_CHECK(format_of(out).check_form(out));
   if (const std::uint8_t kind = written_kind(out); kind != statement[1])
-    return fail(Code::malformed, "a statement with this body has the kind " + std::to_string(kind));
+    return fail(Code::malformed,
+                "a statement with this body must have the kind " + std::to_string(kind));
   return out;
 }
 
 Status check_text(std::string_view text, std::size_t limit, std::string_view field) {
   if (text.size() > limit) {
     return fail(Code::too_large,
-                std::string(field) + " has at most " + std::to_string(limit) + " characters");
+                std::string(field) + " may have at most " + std::to_string(limit) + " characters");
   }
   if (!is_printable(text)) {
     return fail(Code::malformed, std::string(field) + " must be printable ASCII");
@@ -134,21 +137,21 @@ Status check_text(std::string_view text, std::size_t limit, std::string_view fie
 
 Status check_time(const Statement& statement, std::uint64_t now_s) {
   if (now_s < statement.not_before && statement.not_before - now_s > clock_skew_s) {
-    return fail(Code::not_yet, "the statement's time has not begun: its maker's clock is " +
+    return fail(Code::not_yet, "the request is not valid yet: the requester's clock is " +
                                    text::format_span(statement.not_before - now_s) +
                                    " ahead of this one");
   }
   if (now_s >= statement.not_after)
     return fail(Code::expired,
-                "the statement's time is over: it is " +
+                "the request has expired: it is " +
                     text::format_span(now_s - std::min(now_s, statement.not_before)) +
-                    " old, or its maker's clock is so far behind this one");
+                    " old, or the requester's clock is that far behind this one");
   return Done{};
 }
 
 Status check_lifetime(const Statement& statement) {
   if (statement.not_after - statement.not_before > longest_life_s) {
-    return fail(Code::life, "a statement's window is at most seven days");
+    return fail(Code::life, "a request may be valid for at most seven days");
   }
   return Done{};
 }

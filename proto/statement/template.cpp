@@ -88,7 +88,7 @@ Result<std::string> Template::fill(const Identity& identity) const {
     if (value.text.empty()) {
       return fail(Code::field_not_allowed,
                   "`" + text_ + "` can't be filled: " +
-                      (value.missing.empty() ? "the request brings no token" : value.missing));
+                      (value.missing.empty() ? "the request has no token" : value.missing));
     }
     out += value.text;
   }

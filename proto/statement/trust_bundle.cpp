@@ -29,7 +29,8 @@ Result<ed25519::Point> read_point(std::string_view hex) {
 Status read_members(JsonFields& fields, TrustRoot& root) {
   if (!fields.has("t") && !fields.has("members")) return Done{};
   if (!root.is_threshold()) {
-    return fail(Code::malformed, "the root " + root.name + " has members, but is of no threshold");
+    return fail(Code::malformed,
+                "the root " + root.name + " has members, but is not a threshold root");
   }
   QUORATE_TRY(root.threshold, fields.number("t"));
   QUORATE_TRY(const simdjson::dom::array members, fields.array("members"));
@@ -38,7 +39,7 @@ Status read_members(JsonFields& fields, TrustRoot& root) {
   }
   std::set<ed25519::Point> seen;
   for (const element member : members) {
-    if (!member.is_string()) return fail(Code::malformed, "members are identity keys in hex");
+    if (!member.is_string()) return fail(Code::malformed, "members must be identity keys in hex");
     QUORATE_TRY(const ed25519::Point identity, read_point(member.get_string().value()));
     if (!seen.insert(identity).second) {
       return fail(Code::malformed, "the root " + root.name + " has a member twice");
@@ -46,7 +47,8 @@ Status read_members(JsonFields& fields, TrustRoot& root) {
     root.members.push_back(identity);
   }
   if (root.threshold < 1 || root.threshold > root.members.size()) {
-    return fail(Code::malformed, "the root " + root.name + " can't have t of its members");
+    return fail(Code::malformed,
+                "the root " + root.name + " needs a t between 1 and its number of members");
   }
   return Done{};
 }
@@ -79,14 +81,14 @@ Result<TrustRoot> read_root(element value) {
 Status read_roots(JsonFields& fields, BundleContents& out) {
   QUORATE_TRY(const simdjson::dom::array roots, fields.array("roots"));
   if (roots.size() > trust_root_limit) {
-    return fail(Code::too_large, "a bundle has at most 64 roots");
+    return fail(Code::too_large, "a bundle may have at most 64 roots");
   }
   std::set<Bytes> keys;
   std::set<std::string> issuers;
   for (const element value : roots) {
     QUORATE_TRY(TrustRoot root, read_root(value));
     if (!out.roots.empty() && !(out.roots.back().name < root.name)) {
-      return fail(Code::malformed, "roots ascend by name, each once");
+      return fail(Code::malformed, "roots must be sorted by name, without duplicates");
     }
     const bool is_new =
         root.key ? keys.insert(root.key->blob()).second : issuers.insert(root.issuer).second;
@@ -143,7 +145,7 @@ struct BundleFormat final : PayloadFormat<Bundle, largest_statement> {
 Result<ssh::PublicKey> key_of_spki_text(std::string_view base64, ssh::KeyKind kind) {
   QUORATE_TRY(const Bytes der, ssh::from_base64(base64));
   QUORATE_TRY(ssh::PublicKey key, ssh::key_of_spki(der));
-  if (key.kind() != kind) return fail(Code::malformed, "the key is of another type than its root");
+  if (key.kind() != kind) return fail(Code::malformed, "the key does not match its root's type");
   return key;
 }
 
@@ -176,7 +178,7 @@ Result<BundleContents> parse_bundle(ByteView payload) {
   if (out.issued >= out.expires)
     return fail(Code::malformed, "the bundle expires before it begins");
   if ((out.version == 1) != (out.prev == Hash{})) {
-    return fail(Code::malformed, "prev is zeros in version 1, and only there");
+    return fail(Code::malformed, "prev must be zeros in version 1, and only there");
   }
   return out;
 }
@@ -225,7 +227,7 @@ Result<TrustRoot::Type> TrustRoot::type_named(std::string_view name) {
   if (name == "node") return Type::node;
   if (name == "ssh") return Type::ssh;
   if (name == "oidc") return Type::oidc;
-  return fail(Code::malformed, "a root's type is ed25519, rsa, ecdsa, node, ssh or oidc");
+  return fail(Code::malformed, "a root's type must be ed25519, rsa, ecdsa, node, ssh or oidc");
 }
 
 Result<ssh::PublicKey> TrustRoot::parse_key(Type type, std::string_view text) {

@@ -281,7 +281,7 @@ Result<Bytes> crl_to_be_signed(const Statement& statement, const x509::Issuer& i
   QUORATE_CHECK(check_fresh(list, statement.not_before));
   if (statement.kind == Kind::crl && crl_kind(statement.root_id, list) != Kind::crl) {
     return fail(Code::field_not_allowed,
-                "this revocation list has batches, or follows one of a wrong clock: only a newer "
+                "this revocation list has batches, or follows a wrongly dated list: only a newer "
                 "release of `quorate revoke` can make its CRL");
   }
   QUORATE_TRY(x509::CrlFields fields, crl_of(statement.root_id, list, batches));

@@ -55,7 +55,7 @@ std::vector<Problem> shortages_of(const std::vector<Root>& roots,
 
 Problem outage_of(const Node& node, const std::vector<Root>& roots) {
   Problem outage{Weight::worn, node.is_reachable
-                                   ? node.name + " has no keys at hand: " + node.custody_state
+                                   ? node.name + " has no keys available: " + node.custody_state
                                    : node.name + " does not answer: " + node.problem};
   const char* joint = ". So ";
   for (const Problem& effect :
@@ -106,9 +106,10 @@ void judge(const std::vector<Root>& roots, const std::vector<Node>& nodes,
 
 void judge(const Node& node, std::vector<Problem>& found) {
   if (node.is_rewritten) {
-    found.push_back({Weight::broken, "the ledger of " + node.name +
-                                         " was cut or rewritten: believe nothing it says until its"
-                                         " operator explains"});
+    found.push_back(
+        {Weight::broken,
+         "the ledger of " + node.name +
+             " was cut or rewritten: do not trust the node until its operator explains"});
   }
   if (!is_out_of_service(node) && !node.problem.empty() && !node.is_rewritten) {
     found.push_back({Weight::worn, node.name + ": " + node.problem});
@@ -191,7 +192,7 @@ std::string name(Lifecycle::State state) {
 
 std::string formatted(Lifecycle::State state) {
   if (state == Lifecycle::State::drill) return "turned off for a drill";
-  return state == Lifecycle::State::removed ? "this node is no member any more" : name(state);
+  return state == Lifecycle::State::removed ? "this node is no longer a member" : name(state);
 }
 
 std::string format_shares(const Lifecycle& lifecycle, std::uint64_t now_s) {

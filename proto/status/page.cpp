@@ -148,12 +148,12 @@ Html certificates_of(const Root& root, std::uint64_t now_s) {
         .say(format_span(root.life.certificate_until_s - now_s))
         .add("</p>");
   if (root.issued.empty()) return out;
-  out.add("<p class=\"quiet\">next to end, unless other nodes renewed them:</p>");
+  out.add("<p class=\"quiet\">next to expire, unless other nodes renewed them:</p>");
   for (std::size_t i = 0; i < std::min(root.issued.size(), max_shown); ++i) {
     const Issued& issued = root.issued[i];
     out.add("<p>")
         .say(issued.name)
-        .say(issued.until_s > now_s ? " in " + format_span(issued.until_s - now_s) : " has ended")
+        .say(issued.until_s > now_s ? " in " + format_span(issued.until_s - now_s) : " has expired")
         .add("</p>");
   }
   return out;

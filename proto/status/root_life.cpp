@@ -30,8 +30,8 @@ std::string format_end(const ceremony::TakenRetirement& accepted, const std::str
   if (is_drill(accepted)) return " until " + format_minute(accepted.ends);
   if (accepted.ends != ceremony::ends_on_confirmation)
     return ", shares destroyed " + format_minute(accepted.ends);
-  return ", as a hand-over said; those shares stay until their operators agree to `quorate root "
-         "retire " +
+  return ", according to a hand-over; those shares stay until their operators agree to `quorate "
+         "root retire " +
          root + "`";
 }
 
@@ -108,7 +108,7 @@ class LifecycleChecker {
       say(Weight::alarm, "forgotten_epoch", node_name,
           "AN EPOCH WAS CONFIRMED IN THE NAME OF " + node_name +
               ", WHICH DOES NOT REMEMBER IT (epoch " + std::to_string(holder.life.forgotten_epoch) +
-              "). If its database was put back from a copy: " + repair +
+              "). If its database was restored from a backup: " + repair +
               ". If not, somebody else has its identity key: reshare without it");
     }
     // Who has left the epoch since, or is behind, holds no signature up by waiting.
@@ -225,7 +225,7 @@ class LifecycleChecker {
     const std::string otherwise =
         is_one_node()
             ? "`quorate status` shows who is missing from the refresh"
-            : "no member is missing: see to quorate-refresh.timer, or `quorate root refresh " +
+            : "no member is missing: check quorate-refresh.timer, or run `quorate root refresh " +
                   record_.root + "`";
     say(Weight::worn, "shares_old", "",
         "shares are " + format_span(age_s) + " old; " +
@@ -298,7 +298,7 @@ std::optional<std::size_t> reshares_left(const ceremony::EpochRecord& record) {
 std::string warning_of_reshares(const std::string& root, std::optional<std::size_t> left) {
   constexpr std::size_t few = 3;
   if (!left || *left > few) return "";
-  return (*left == 0 ? "RSA shares grow, and root " + root + " takes no further reshare or repair"
+  return (*left == 0 ? "RSA shares grow, and root " + root + " allows no further reshare or repair"
                      : "RSA shares grow, and root " + root + " may have only " +
                            std::to_string(*left) + " of its reshares or repairs left") +
          "; after the last no member can be replaced: make its successor with `quorate root deal`";

@@ -38,8 +38,8 @@ Status check_address(const settings::Address& address, const std::string& subjec
     return fail(Code::malformed, "a node's " + subject + " must be HOST:PORT");
   }
   if (address.is_every_address()) {
-    return fail(Code::malformed, "nobody reaches a node at " + address.text() + ": its " + subject +
-                                     " must name the machine");
+    return fail(Code::malformed, "clients can't reach a node at " + address.text() + ": its " +
+                                     subject + " must name the machine");
   }
   return Done{};
 }
@@ -47,12 +47,12 @@ Status check_address(const settings::Address& address, const std::string& subjec
 Status check_node(const NodeCard& card) {
   if (!encoding::is_name(card.quorum) || !encoding::is_name(card.name) ||
       !encoding::is_name(card.operator_name)) {
-    return fail(Code::malformed, "a name has 1 to 63 of a-z, 0-9 and -, and does not begin with -");
+    return fail(Code::malformed, "a name must be 1 to 63 of a-z, 0-9 and -, not beginning with -");
   }
   QUORATE_CHECK(check_address(card.address, "address"));
   if (card.web) QUORATE_CHECK(check_address(*card.web, "web address"));
   if (card.identity == card.cosigner)
-    return fail(Code::malformed, "a node's cosigner is another key than its identity");
+    return fail(Code::malformed, "a node's cosigner key must differ from its identity key");
   return Done{};
 }
 
@@ -218,7 +218,7 @@ Result<Bytes> card_bytes(std::string_view label, std::string_view text, std::siz
 Result<encoding::Signed> sign_card(const NodeCard& card, const ed25519::SigningKey& identity) {
   QUORATE_CHECK(check_node(card));
   if (identity.public_key() != card.identity)
-    return fail(Code::malformed, "a node's card is signed by the identity that it names");
+    return fail(Code::malformed, "a node's card must be signed by the identity that it names");
   const settings::Address web = card.web.value_or(settings::Address{});
   encoding::Writer out;
   out.str(card.quorum).str(card.name).str(card.operator_name);
@@ -290,13 +290,13 @@ std::optional<CardKind> card_kind(std::string_view kind_name) {
 
 Status check_card(const PersonCard& card) {
   if (!is_person_name(card.name))
-    return fail(Code::malformed, std::string("a name has ") + person_name_rule);
+    return fail(Code::malformed, std::string("a name must be ") + person_name_rule);
   if (card.kind != CardKind::person && !encoding::is_name(card.name))
     return fail(Code::malformed, "only a person's name may have a dot or an underscore");
   if (card.keys.empty() || card.keys.size() > max_keys)
-    return fail(Code::malformed, "a card has 1 to " + std::to_string(max_keys) + " keys");
+    return fail(Code::malformed, "a card must have 1 to " + std::to_string(max_keys) + " keys");
   if (std::set(card.keys.begin(), card.keys.end()).size() != card.keys.size())
-    return fail(Code::malformed, "a card has each key only once");
+    return fail(Code::malformed, "a card may have each key only once");
   return Done{};
 }
 

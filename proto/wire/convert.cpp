@@ -14,14 +14,15 @@ namespace {
 
 Result<frost::EncodedCommitment> read_commitment(const v1::Commitment& message) {
   QUORATE_TRY(const frost::Identifier signer, frost::Identifier::make(message.participant()));
-  QUORATE_TRY(const ByteArray<32> hiding, read_array<32>(message.hiding(), "a point has 32 bytes"));
+  QUORATE_TRY(const ByteArray<32> hiding,
+              read_array<32>(message.hiding(), "a point must have 32 bytes"));
   QUORATE_TRY(const ByteArray<32> binding,
-              read_array<32>(message.binding(), "a point has 32 bytes"));
+              read_array<32>(message.binding(), "a point must have 32 bytes"));
   return frost::EncodedCommitment{signer, hiding, binding};
 }
 
 Result<ceremony::Id> ceremony_id(const std::string& bytes) {
-  return read_array<32>(bytes, "a ceremony's id has 32 bytes");
+  return read_array<32>(bytes, "a ceremony's id must have 32 bytes");
 }
 
 // A replica that can't use its database describes itself by a fault alone. Without that, it would
@@ -113,9 +114,9 @@ Result<std::vector<frost::EncodedCommitment>> still_encoded(
 Result<ceremony::Brief> decode(const v1::Brief& message) {
   const ByteView path = view(message.path());
   if (path.size() % 32 != 0 || path.size() / 32 > ceremony::slice_path_limit)
-    return fail(Code::malformed, "a slice's path has at most 32 hashes of 32 bytes");
+    return fail(Code::malformed, "a slice's path may have at most 32 hashes of 32 bytes");
   ceremony::Brief out{{message.size(), {}, message.place(), {}}, {}};
-  QUORATE_TRY(out.slice.root, read_array<32>(message.root(), "a slice's root has 32 bytes"));
+  QUORATE_TRY(out.slice.root, read_array<32>(message.root(), "a slice's root must have 32 bytes"));
   QUORATE_TRY(out.named_r, read_array<32>(message.named_r(), "a named R has 32 bytes"));
   out.slice.path.resize(path.size() / 32);
   for (std::size_t i = 0; i < out.slice.path.size(); ++i)
@@ -126,8 +127,8 @@ Result<ceremony::Brief> decode(const v1::Brief& message) {
 Result<encoding::Signed> decode(const v1::Signed& message) {
   encoding::Signed out;
   if (message.signature().size() != out.signature.size()) {
-    return fail(Code::malformed,
-                "a signature has 64 bytes, this one " + std::to_string(message.signature().size()));
+    return fail(Code::malformed, "a signature must have 64 bytes, not " +
+                                     std::to_string(message.signature().size()));
   }
   append(out.body, view(message.body()));
   const ByteView signature = view(message.signature());
@@ -199,10 +200,10 @@ Result<std::vector<Bytes>> decode_administrators(
 Result<ceremony::SignedTranscript> decode(const v1::Activate& message) {
   if (std::max({message.hellos_size(), message.deals_size(), message.confirms_size()}) >
       static_cast<int>(2 * ceremony::max_members)) {
-    return fail(Code::too_large, "more messages of one step than a ceremony has");
+    return fail(Code::too_large, "too many messages for one step of a ceremony");
   }
   if (message.proposal().size() > ceremony::largest_proposal)
-    return fail(Code::too_large, "a proposal has at most 32 KiB");
+    return fail(Code::too_large, "a proposal may have at most 32 KiB");
   ceremony::SignedTranscript transcript;
   append(transcript.proposal, view(message.proposal()));
   QUORATE_TRY(transcript.hellos, decode(message.hellos()));
@@ -213,7 +214,8 @@ Result<ceremony::SignedTranscript> decode(const v1::Activate& message) {
 }
 
 Result<ceremony::RootLifecycle> decode(const v1::Root& message) {
-  if (message.kind() > UINT8_MAX) return fail(Code::malformed, "a ceremony's kind is one byte");
+  if (message.kind() > UINT8_MAX)
+    return fail(Code::malformed, "a ceremony's kind must fit in one byte");
   ceremony::RootLifecycle lifecycle{{},
                                     static_cast<std::uint8_t>(message.kind()),
                                     message.not_before(),

@@ -60,9 +60,8 @@ Result<Message> decode_strictly(ByteView bytes, Message message, std::string_vie
   // and none of them is written.
   if (!is_canonical()) {
     return fail(Code::malformed, std::string(subject) +
-                                     " is not in its one form: fields ascending, "
-                                     "each once, defaults left out, shortest "
-                                     "integers");
+                                     " is not in canonical form: fields ascending, each once, "
+                                     "defaults left out, shortest integers");
   }
   return message;
 }
@@ -132,7 +131,7 @@ Status Walk::through_field(const Descriptor& type, const FieldDescriptor*& found
   const bool is_number = found->cpp_type() == FieldDescriptor::CPPTYPE_UINT32 ||
                          found->cpp_type() == FieldDescriptor::CPPTYPE_UINT64;
   if ((tag & 7U) != (is_number ? varint : length_delimited)) {
-    return fail(Code::malformed, named(*found) + " has another wire type than its own");
+    return fail(Code::malformed, named(*found) + " has the wrong wire type");
   }
   return through_value(*found);
 }
@@ -149,7 +148,7 @@ Status Walk::through_value(const FieldDescriptor& field) {
   std::uint32_t length = 0;
   if (!input_.ReadVarint32(&length) ||
       length > static_cast<std::uint32_t>(input_.BytesUntilLimit())) {
-    return fail(Code::malformed, named(field) + " leads out of its message");
+    return fail(Code::malformed, named(field) + " runs past the end of its message");
   }
   if (field.cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE) {
     QUORATE_INVARIANT(input_.Skip(static_cast<int>(length)));  // just seen to be there
@@ -188,13 +187,13 @@ std::size_t count_fields(const google::protobuf::Message& message) {  // NOLINT(
 }  // namespace
 
 Result<v1::Ask> decode_call(ByteView message) {
-  QUORATE_TRY(v1::Ask call, decode_strictly(message, spare_call(), "the ask"));
-  if (call.id() == 0) return fail(Code::malformed, "the ask has no id");
+  QUORATE_TRY(v1::Ask call, decode_strictly(message, spare_call(), "the request"));
+  if (call.id() == 0) return fail(Code::malformed, "the request has no id");
   return call;
 }
 
 Result<v1::Answer> decode_answer(ByteView message) {
-  return decode_strictly(message, spare_answer(), "the answer");
+  return decode_strictly(message, spare_answer(), "the response");
 }
 
 Bytes encode(const google::protobuf::Message& message) {
@@ -223,7 +222,7 @@ Result<std::string> read_printable(const std::string& text, std::string_view sub
 
 Result<std::string> read_name(const std::string& text, std::string_view subject) {
   if (encoding::is_name(text)) return text;
-  return fail(Code::malformed, std::string(subject) + " is no name");
+  return fail(Code::malformed, std::string(subject) + " is not a valid name");
 }
 
 Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view subject) {

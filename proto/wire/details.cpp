@@ -18,7 +18,7 @@ using TextFields = RepeatedPtrField<std::string>;
 template <typename Item, typename Key>
 Status check_ascending(const std::vector<Item>& items, Key key, std::string_view subject) {
   if (std::ranges::adjacent_find(items, std::greater_equal{}, key) == items.end()) return Done{};
-  return fail(Code::malformed, "its " + std::string(subject) + " do not ascend");
+  return fail(Code::malformed, "its " + std::string(subject) + " are not sorted");
 }
 
 Result<std::vector<std::string>> read_texts(const TextFields& texts, std::string_view subject) {

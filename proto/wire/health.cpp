@@ -38,18 +38,18 @@ constexpr std::size_t max_fault_text_size = 1024;
 
 Result<Health> decode(const v1::Health& message) {
   if (std::max(message.faults_size(), message.lists_size()) > max_faults_or_lists)
-    return fail(Code::too_large, "it reports more faults or lists than any node has");
+    return fail(Code::too_large, "it reports too many faults or lists");
   Health out{message.time_s(), {}, {}, message.bundle_version(), message.bundle_expires()};
   for (const v1::Fault& fault : message.faults()) {
     if (!wire::is_word(fault.code()) || !(fault.root().empty() || encoding::is_name(fault.root())))
-      return fail(Code::malformed, "it reports a fault whose code or root is no name");
+      return fail(Code::malformed, "it reports a fault whose code or root is not a valid name");
     out.faults.push_back({fault.code(), fault.root(),
                           printable(fault.words().substr(0, max_fault_text_size)),
                           fault.refuses() != 0});
   }
   for (const v1::HeldList& list : message.lists()) {
     if (!encoding::is_name(list.root()))
-      return fail(Code::malformed, "it reports a revocation list whose root is no name");
+      return fail(Code::malformed, "it reports a revocation list whose root is not a valid name");
     out.lists.push_back(
         {list.root(), list.number(), list.issued(), list.next_update(), list.size()});
   }
@@ -104,8 +104,9 @@ Result<ReplicaHealth> read_replica(encoding::Reader& reader) {
   QUORATE_TRY(replica.heard_s, reader.u64("when a replica was heard"));
   QUORATE_TRY(const std::uint8_t is_self, reader.u8("whether a replica is the one that answers"));
   if (replica.name.empty()) return fail(Code::malformed, "a replica has no name");
-  if (!is_word(replica.state)) return fail(Code::malformed, "a replica's state is no word");
-  if (is_self > 1) return fail(Code::malformed, "whether a replica answers is 0 or 1");
+  if (!is_word(replica.state)) return fail(Code::malformed, "a replica's state is malformed");
+  if (is_self > 1)
+    return fail(Code::malformed, "the flag for the responding replica must be 0 or 1");
   replica.is_self = is_self == 1;
   return replica;
 }
@@ -135,11 +136,11 @@ Result<std::vector<ReplicaHealth>> decode_replicas(ByteView bytes) {
   if (bytes.empty()) return replicas;
   encoding::Reader reader(bytes);
   QUORATE_TRY(const std::uint16_t count, reader.count(max_replicas, "replicas"));
-  if (count == 0) return fail(Code::malformed, "an empty list of replicas is left out");
+  if (count == 0) return fail(Code::malformed, "an empty list of replicas must be left out");
   while (replicas.size() < count) {
     QUORATE_TRY(ReplicaHealth replica, read_replica(reader));
     if (!replicas.empty() && replicas.back().name >= replica.name)
-      return fail(Code::malformed, "the replicas' names do not ascend");
+      return fail(Code::malformed, "the replicas' names are not sorted");
     replicas.push_back(std::move(replica));
   }
   QUORATE_CHECK(reader.finish("the list of replicas"));

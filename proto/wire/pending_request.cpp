@@ -42,7 +42,7 @@ Result<std::string> read_short(const std::string& text, std::size_t max_size,
 
 Result<std::vector<std::string>> read_people(
     const google::protobuf::RepeatedPtrField<std::string>& people) {
-  QUORATE_CHECK(check_max(people.size(), max_names, "people in a letter"));
+  QUORATE_CHECK(check_max(people.size(), max_names, "people in a pending request"));
   std::vector<std::string> out;
   for (const std::string& person : people) {
     QUORATE_TRY(out.emplace_back(), read_short(person, max_person_length, "a person's name"));
@@ -54,7 +54,7 @@ Result<PendingState> read_pending_state(const std::string& state_name) {
   for (const auto state : {PendingState::waiting, PendingState::ready, PendingState::signed_}) {
     if (state_name == wire::name(state)) return state;
   }
-  return fail(Code::malformed, "a letter has an unknown state");
+  return fail(Code::malformed, "a pending request has an unknown state");
 }
 
 Result<PendingRequest> read_pending(const v1::Letter& message) {
@@ -71,10 +71,10 @@ Result<PendingRequest> read_pending(const v1::Letter& message) {
   out.since = message.since();
   out.not_after = message.not_after();
   if (std::max(out.since, out.not_after) > text::last_second)
-    return fail(Code::malformed, "a letter has a time after the year 9999");
+    return fail(Code::malformed, "a pending request has a time after the year 9999");
   QUORATE_TRY(out.approved_by, read_people(message.approved_by()));
   QUORATE_TRY(out.may_approve, read_people(message.may_approve()));
-  QUORATE_CHECK(check_max(message.declined_size(), max_names, "declines in a letter"));
+  QUORATE_CHECK(check_max(message.declined_size(), max_names, "declines in a pending request"));
   for (const v1::Declined& decline : message.declined()) {
     Declined& declined = out.declined.emplace_back();
     QUORATE_TRY(declined.person,
@@ -122,7 +122,8 @@ Result<std::vector<PendingRequest>> decode(const v1::Letters& message) {
   std::set<ByteArray<32>> ids;
   for (const v1::Letter& entry : message.letters()) {
     QUORATE_TRY(PendingRequest pending, read_pending(entry));
-    if (!ids.insert(pending.id).second) return fail(Code::malformed, "it lists a letter twice");
+    if (!ids.insert(pending.id).second)
+      return fail(Code::malformed, "it lists a pending request twice");
     out.push_back(std::move(pending));
   }
   return out;

@@ -55,12 +55,12 @@ Status check_first_link(ByteView der, const ChainLink& link, const Issuer& issue
                  "`: have the parent keep the CSR's subject (openssl ca -preserveDN)");
   if (read.subject != issuer.terms.subject)
     return unfit(
-        "the parent has encoded the subject anew, and Go and rustls compare its bytes: have the "
+        "the parent has re-encoded the subject, and Go and rustls compare its bytes: have the "
         "parent copy the CSR's subject as it is (step: rawSubject)");
   const ASN1_OCTET_STRING* const key_id = X509_get0_subject_key_id(link.get());
   if (key_id != nullptr && content_of(key_id) != issuer.key_id())
     return unfit("the certificate's subjectKeyIdentifier is " + to_hex(content_of(key_id)) +
-                 ", and what the root signs names " + to_hex(issuer.key_id()) +
+                 ", but the root's key id is " + to_hex(issuer.key_id()) +
                  ": have the parent copy it from the CSR (OpenSSL: subjectKeyIdentifier=" +
                  to_hex(issuer.key_id()) + ")");
   const bool is_anchor = is_self_signed(der);
@@ -166,7 +166,7 @@ Status check_form(const Chain& chain) {
   std::size_t size = 0;
   for (const Bytes& certificate : chain.certificates) size += certificate.size();
   if (chain.certificates.size() > chain_length_limit || size > chain_size_limit)
-    return fail(Code::too_large, "a chain has at most 8 certificates, and 48 KiB");
+    return fail(Code::too_large, "a chain may have at most 8 certificates, and 48 KiB");
   for (const Bytes& certificate : chain.certificates) QUORATE_CHECK(read_certificate(certificate));
   return Done{};
 }
@@ -260,7 +260,7 @@ std::string how_to_renew(Ending::Of kind, const std::string& root) {
     case Ending::Of::chain: break;
   }
   return "only the parent can renew it: `quorate root csr " + root + "` writes the request, and " +
-         chain + " FILE` takes the answer";
+         chain + " FILE` installs the new certificate";
 }
 
 // What verifiers make of a chain. OpenSSL judges, so that constraints count that no scope can say.

@@ -32,7 +32,7 @@ Result<Csr> decode_csr(ByteView der) {
   // There is one version, written as 0. Some programs count from 1, or write a certificate's.
   if (!csr || X509_REQ_get_version(csr.get()) < 0 || X509_REQ_get_version(csr.get()) > 3)
     return fail(Code::malformed,
-                "it is damaged, or no PKCS#10 of version 1 (certreq: RequestType = PKCS10)");
+                "it is damaged, or not PKCS#10 of version 1 (certreq: RequestType = PKCS10)");
   // The key first: its limits bound what the signature costs to verify.
   QUORATE_TRY(const ssh::PublicKey key, key_in(X509_REQ_get_X509_PUBKEY(csr.get())));
   if (!is_signed_by_own_key(csr.get(), der, key))

@@ -201,8 +201,8 @@ Result<Bytes> to_be_signed(const Leaf& leaf, const Issuer& issuer, ByteView seri
   QUORATE_TRY(const Certified whom, certified(leaf.holder, issuer.terms));
   if (issuer.terms.issuing != Issuing::none && has_client(leaf.usages)) {
     return fail(Code::field_not_allowed,
-                "a root with issuing CAs signs no client's certificate, since each of those CAs "
-                "could be anybody: clients need a root of their own");
+                "a root with issuing CAs signs no client certificates, since those CAs could "
+                "impersonate any client: clients need a root of their own");
   }
   QUORATE_CHECK(check_within(issuer.terms.scope, leaf.names));
   QUORATE_CHECK(check_subject_within(issuer.terms.scope, leaf.holder));

@@ -141,15 +141,15 @@ Status check_form(const Leaf& leaf) {
   QUORATE_CHECK(check_holder(leaf.holder));
   QUORATE_CHECK(check_form(leaf.names));
   if (leaf.usages < Usages::server || leaf.usages > Usages::both)
-    return fail(Code::malformed, "the usages are server, client, or both");
+    return fail(Code::malformed, "the usages must be server, client, or both");
   const auto has = [&](NameType type) { return has_name_of(leaf, type); };
   if (!has_server(leaf.usages)) {
     if (!leaf.holder.common_name().empty() || has(NameType::uri) || has(NameType::upn))
       return Done{};
-    return fail(Code::malformed, "a client's certificate has a common name, a URI or a UPN");
+    return fail(Code::malformed, "a client's certificate needs a common name, a URI or a UPN");
   }
   if (!has(NameType::host) && !has(NameType::address) && !has(NameType::uri))
-    return fail(Code::malformed, "a server's certificate has a host, an address or a URI");
+    return fail(Code::malformed, "a server's certificate needs a host, an address or a URI");
   // Java reads such a common name as an international host name, with U+3002 for a dot.
   const std::string common_name = leaf.holder.common_name();
   if (!has(NameType::host) && common_name.find(' ') == std::string::npos &&
@@ -160,8 +160,9 @@ Status check_form(const Leaf& leaf) {
                                      "a host to the names");
   }
   if (!passes_for_host(leaf) || name_in_common_name(leaf)) return Done{};
-  return fail(Code::malformed, "the common name `" + printable(leaf.holder.common_name()) +
-                                   "` would pass for a server's name, and is no host or address");
+  return fail(Code::malformed,
+              "the common name `" + printable(leaf.holder.common_name()) +
+                  "` would pass for a server's name, but is not a valid host or address");
 }
 
 Status check_form(const IssuingCa& ca) {
@@ -169,12 +170,12 @@ Status check_form(const IssuingCa& ca) {
   const std::string common_name = ca.holder.common_name();
   if (common_name.empty() || looks_like_host(common_name)) {
     return fail(Code::malformed,
-                "an issuing CA has a common name that does not look like a host, as in `Example "
+                "an issuing CA needs a common name that does not look like a host, as in `Example "
                 "Issuing 1`");
   }
-  if (ca.scope.empty()) return fail(Code::malformed, "an issuing CA has a scope");
+  if (ca.scope.empty()) return fail(Code::malformed, "an issuing CA needs a scope");
   if (!has_server(ca.usages))
-    return fail(Code::malformed, "an issuing CA has the usage `server` or `both`");
+    return fail(Code::malformed, "an issuing CA must have the usage `server` or `both`");
   return check_form(ca.scope);
 }
 
@@ -228,7 +229,7 @@ Status check_validity(const Validity& validity, std::uint64_t longest_s) {
   if (validity.valid_after >= validity.valid_before)
     return fail(Code::validity_not_allowed, "the certificate would end before it begins");
   if (validity.valid_before - validity.valid_after > longest_s) {
-    return fail(Code::validity_not_allowed, "such a certificate is valid for at most " +
+    return fail(Code::validity_not_allowed, "such a certificate may be valid for at most " +
                                                 std::to_string(longest_s / day_s) + " days");
   }
   if (validity.valid_before > text::last_second)
@@ -259,14 +260,14 @@ Bytes der_time(std::uint64_t seconds) {
 Status check_form(const CaConstraints& constraints) {
   QUORATE_CHECK(check_subject(constraints.subject));
   if (constraints.key_id.size() > key_id_limit)
-    return fail(Code::too_large, "a root's key id has at most 32 bytes");
+    return fail(Code::too_large, "a root's key id may have at most 32 bytes");
   QUORATE_CHECK(check_form(constraints.scope));
   if (constraints.crl.size() > crl_address_limit)
-    return fail(Code::too_large, "the CRL's address has at most 255 characters");
+    return fail(Code::too_large, "the CRL's address may have at most 255 characters");
   if (!constraints.crl.empty() && !is_crl_address(constraints.crl)) {
     return fail(Code::malformed,
-                "the CRL's address is http://HOST/PATH (not https: a CRL is signed), with the host "
-                "in lower case and a path of letters, digits and ._/~-");
+                "the CRL's address must be http://HOST/PATH (not https: a CRL is signed), with the "
+                "host in lower case and a path of letters, digits and ._/~-");
   }
   return check_validity(constraints.validity, max_root_validity_s);
 }
@@ -291,10 +292,10 @@ Result<CaConstraints> decode_terms(ByteView bytes) {
   QUORATE_TRY(out.validity, read_validity(in));
   QUORATE_TRY(const std::uint8_t issuing, in.u8("issuing"));
   out.issuing = Issuing{issuing};
-  if (out.issuing > Issuing::mutual_tls) return fail(Code::malformed, "issuing is 0, 1 or 2");
+  if (out.issuing > Issuing::mutual_tls) return fail(Code::malformed, "issuing must be 0, 1 or 2");
   QUORATE_TRY(out.scope, read_scope(in));
   QUORATE_TRY(out.crl, in.text(crl_address_limit, "the CRL's address"));
-  QUORATE_CHECK(in.finish("the terms"));
+  QUORATE_CHECK(in.finish("the X.509 options"));
   QUORATE_CHECK(check_form(out));
   return out;
 }
@@ -319,7 +320,7 @@ Bytes Issuer::key_id() const { return terms.key_id.empty() ? key_id_of(key) : te
 Result<Issuer> Issuer::of(const ssh::PublicKey& key, ByteView terms) {
   if (terms.empty())
     return fail(Code::unknown_kind,
-                "this root was made without a subject and a scope, and signs nothing of X.509: "
+                "this root was made without a subject and a scope, so it can't sign for X.509: "
                 "make one with --purpose x509-ca, --subject and --scope");
   QUORATE_TRY(CaConstraints read, decode_terms(terms));
   return Issuer{key, std::move(read)};

@@ -21,10 +21,10 @@ constexpr std::string_view uri_prefix = "URI:";
 constexpr std::string_view upn_prefix = "UPN:";
 
 constexpr std::string_view host_rule =
-    "a host has at most 253 lower-case letters, digits, hyphens and dots, no empty label, none "
-    "above 63, and no number as the last";
+    "a host must have at most 253 lower-case letters, digits, hyphens and dots, no empty label, "
+    "none above 63, and a last label that is not a number";
 constexpr std::string_view type_rule =
-    "a scope has hosts, mailboxes and addresses, and a certificate also URIs and UPNs";
+    "a scope may have hosts, mailboxes and addresses, and a certificate also URIs and UPNs";
 
 bool is_label(std::string_view label, Underscores underscores) {
   return !label.empty() && label.size() <= label_limit && label.front() != '-' &&
@@ -112,15 +112,16 @@ Base base_of(const Name& name) {
 std::string_view broken_rule(const Base& base) {
   if (base.type == NameType::host || base.type == NameType::mailbox) {
     if (text_of(base.value).starts_with('*'))
-      return "a host stands for all below it here, and is written without `*.`";
+      return "a host here includes its subdomains: write it without `*.`";
     return is_host(text_of(base.value)) ? "" : host_rule;
   }
   if (base.type != NameType::address) return type_rule;
   const auto network = ssh::Network::from_masked(base.value);
-  if (!network) return "an address has 4 or 16 bytes, and a network no bits after its length";
+  if (!network)
+    return "an address must have 4 or 16 bytes, and a network no bits set after its length";
   // To Go and Java that is the IPv4 address, past the constraints on those.
   if (ssh::Network::parse("::ffff:0:0/96")->contains(*network))
-    return "an IPv4 address is written as such, not within IPv6";
+    return "write an IPv4 address directly, not within IPv6";
   return "";
 }
 
@@ -128,25 +129,26 @@ std::string_view broken_rule(const Name& name) {
   const std::string_view value = text_of(name.value);
   if (name.type == NameType::mailbox) {
     return is_mailbox(value) ? ""
-                             : "a mailbox has up to 64 letters, digits and _%+.- before its @, and "
-                               "a host in lower case behind it";
+                             : "a mailbox must have up to 64 letters, digits and _%+.- before its "
+                               "@, and a host in lower case after it";
   }
   if (name.type == NameType::uri) {
-    return is_uri(value) ? ""
-                         : "a URI has its scheme and host in lower case, no user, and a path of "
-                           "letters, digits and -._~:/@+ in which no segment is empty, `.` or `..`";
+    return is_uri(value)
+               ? ""
+               : "a URI must have its scheme and host in lower case, no user, and a path of "
+                 "letters, digits and -._~:/@+ in which no segment is empty, `.` or `..`";
   }
   if (name.type == NameType::upn) {
     return is_upn(value) ? ""
-                         : "a UPN has up to 64 letters, digits and _+.-$' before its @, and a "
-                           "domain behind it";
+                         : "a UPN must have up to 64 letters, digits and _+.-$' before its @, and "
+                           "a domain after it";
   }
   if (name.type == NameType::host && is_host(value, Underscores::yes)) return "";
   if (name.type == NameType::host && value.find('*') != std::string_view::npos) {
     const bool is_wildcard = value.starts_with("*.") && value.size() <= host_limit &&
                              is_host(value.substr(2), Underscores::yes) &&
                              value.find('.', 2) != std::string_view::npos;
-    return is_wildcard ? "" : "a wildcard is `*.` in front of a host of two labels or more";
+    return is_wildcard ? "" : "a wildcard must be `*.` in front of a host of two labels or more";
   }
   return broken_rule(base_of(name));
 }
@@ -161,7 +163,7 @@ Result<Item> well_formed(Item item) {
 template <typename Item>
 Status check_items(const std::vector<Item>& items, std::size_t limit, const std::string& whole) {
   if (items.size() > limit)
-    return fail(Code::too_large, whole + " has at most " + std::to_string(limit) + " names");
+    return fail(Code::too_large, whole + " may have at most " + std::to_string(limit) + " names");
   for (auto item = items.begin(); item != items.end(); ++item) {
     QUORATE_CHECK(well_formed(*item));
     if (std::find(items.begin(), item, *item) != item)
@@ -282,7 +284,7 @@ Status check_form(const Scope& scope) {
                                     [](const Base& base) { return base.type == NameType::host; });
   if (scope.empty() || has_host) return Done{};
   return fail(Code::malformed,
-              "a scope has at least one host: without any, verifiers allow all hosts");
+              "a scope needs at least one host: without any, verifiers allow all hosts");
 }
 
 bool covers(const std::vector<Base>& bases, const Name& name) {

@@ -27,7 +27,7 @@ Result<std::uint64_t> unix_seconds(const ASN1_TIME* time) {
   int days = 0;
   int seconds = 0;
   if (!epoch || ASN1_TIME_diff(&days, &seconds, epoch.get(), time) != 1)
-    return fail(Code::malformed, "a time of the certificate is no date");
+    return fail(Code::malformed, "the certificate has an invalid date");
   if (days < 0 || seconds < 0) return std::uint64_t{0};
   return static_cast<std::uint64_t>(days) * day_s + static_cast<std::uint64_t>(seconds);
 }
@@ -63,7 +63,7 @@ Status read_declared_subject(const X509_NAME* subject, DeclaredFields& out) {
     const X509_NAME_ENTRY* const entry = X509_NAME_get_entry(subject, i);
     unsigned char* bytes = nullptr;
     const int size = ASN1_STRING_to_UTF8(&bytes, X509_NAME_ENTRY_get_data(entry));
-    if (size < 0) return fail(Code::malformed, "its subject is no text");
+    if (size < 0) return fail(Code::malformed, "its subject is not valid text");
     std::string value(bytes, bytes + size);
     OPENSSL_free(bytes);
     const ASN1_OBJECT* const object = X509_NAME_ENTRY_get_object(entry);
@@ -211,7 +211,7 @@ bool is_signed_by(ByteView der, const ssh::PublicKey& key) {
 Status verify_document(ByteView der, ByteView to_be_signed, const ssh::PublicKey& root) {
   QUORATE_TRY(const ByteView signature, signature_in(der));
   if (text_of(assemble(to_be_signed, root, signature)) != text_of(der))
-    return fail(Code::field_not_allowed, "it is not what the root's terms give");
+    return fail(Code::field_not_allowed, "it does not match the root's X.509 options");
   return verify_signature(root, to_be_signed, signature);
 }
 
@@ -226,10 +226,10 @@ Status verify_signature(const ssh::PublicKey& root, ByteView to_be_signed, ByteV
 
 Result<Certificate> read_certificate(ByteView der) {
   if (der.size() > certificate_limit)
-    return fail(Code::too_large, "a certificate has at most 64 KiB");
+    return fail(Code::too_large, "a certificate may have at most 64 KiB");
   const ErrorQueueEmptied errors;
   const auto read = decoded_certificate(der);
-  if (!read) return fail(Code::malformed, "it is no X.509 certificate, or a damaged one");
+  if (!read) return fail(Code::malformed, "it is not an X.509 certificate, or is damaged");
   Certificate out;
   const ASN1_INTEGER* serial = X509_get0_serialNumber(read.get());
   out.serial = content_of(serial);
@@ -258,14 +258,14 @@ Result<Certificate> verify_root_certificate(ByteView der, const Issuer& issuer) 
 
 Result<DeclaredFields> read_fields(ByteView der) {
   if (der.size() > certificate_limit)
-    return fail(Code::too_large, "a certificate or CSR has at most 64 KiB");
+    return fail(Code::too_large, "a certificate or CSR may have at most 64 KiB");
   const ErrorQueueEmptied errors;
   if (const auto certificate = decoded<X509, d2i_X509, X509_free>(der)) {
     return declared_fields(X509_get_subject_name(certificate.get()),
                            X509_get0_extensions(certificate.get()));
   }
   const auto csr = decoded<X509_REQ, d2i_X509_REQ, X509_REQ_free>(der);
-  if (!csr) return fail(Code::malformed, "it is no X.509 certificate or CSR, or a damaged one");
+  if (!csr) return fail(Code::malformed, "it is not an X.509 certificate or CSR, or is damaged");
   return fields_of(csr.get());
 }
 

@@ -31,7 +31,7 @@ Status skip_attribute(der::Reader& set) {
     QUORATE_CHECK(in.value(tag));
     return in.finish();
   }
-  return fail(Code::malformed, "an attribute is no string");
+  return fail(Code::malformed, "an attribute is not a string");
 }
 
 Status check_name_layout(ByteView subject) {
@@ -97,34 +97,34 @@ const AttributeInfo& known_attribute(AttributeType type) {
 // The rule that is broken, or nothing.
 std::string_view broken_attribute_rule(const AttributeInfo& info, std::string_view value) {
   if (!utf8::is_printable(value))
-    return "it is UTF-8 without control characters, marks of direction and invisible characters";
+    return "it must be UTF-8 without control characters, direction marks or invisible characters";
   if (value.empty() || !only_separates(' ', value))
-    return "it is not empty, and has blanks only singly between words";
+    return "it must not be empty, and may have only single spaces between words";
   if (value.find_first_of("=\\") != std::string_view::npos)
-    return "it has no `=` and no `\\`, with which some programs would read another subject";
+    return "it must have no `=` and no `\\`, with which some programs would read another subject";
   const auto is_capital = [](char c) { return c >= 'A' && c <= 'Z'; };
   if (info.type == AttributeType::country &&
       (value.size() != 2 || !std::ranges::all_of(value, is_capital)))
-    return "a country is two capitals, as in C=DE";
+    return "a country must be two capitals, as in C=DE";
   if (info.type == AttributeType::mailbox) {
     const Result<Name> mailbox = parse_name(value);
     if (!mailbox || mailbox->type != NameType::mailbox)
-      return "it is a mailbox, with its host in lower case";
+      return "it must be a mailbox, with its host in lower case";
   }
   if (info.string == der::Tag::printable_string &&
       !is_made_of(value, Letters::any_case, " '()+,-./:?"))
-    return "it has letters of ASCII, digits, blanks and '()+,-./:? only";
-  return info.string == der::Tag::ia5_string && !is_printable(value) ? "it is ASCII" : "";
+    return "it may have only ASCII letters, digits, spaces and '()+,-./:?";
+  return info.string == der::Tag::ia5_string && !is_printable(value) ? "it must be ASCII" : "";
 }
 
 }  // namespace
 
 Status check_subject(ByteView subject) {
   if (subject.size() > subject_limit)
-    return fail(Code::too_large, "a root's subject has at most 1024 bytes");
+    return fail(Code::too_large, "a root's subject may have at most 1024 bytes");
   if (check_name_layout(subject) && decoded_name(subject)) return Done{};
   return fail(Code::malformed,
-              "a root's subject is one distinguished name in DER, of one or more strings");
+              "a root's subject must be one distinguished name in DER, of one or more strings");
 }
 
 Bytes subject_of(const std::vector<std::string>& organizations, const std::string& common_name) {
@@ -173,11 +173,12 @@ std::string text(const Attribute& attribute) {
 Status check_form(const Attribute& attribute) {
   const AttributeInfo* info = find_attribute(attribute.type);
   if (info == nullptr)
-    return fail(Code::malformed, "a subject has only these attributes: " + attribute_names());
+    return fail(Code::malformed, "a subject may have only these attributes: " + attribute_names());
   if (attribute.value.size() > attribute_bytes_limit ||
       utf8::length(attribute.value) > info->limit) {
-    return fail(Code::too_large, "the subject's " + std::string(info->title) + " has at most " +
-                                     std::to_string(info->limit) + " characters");
+    return fail(Code::too_large, "the subject's " + std::string(info->title) +
+                                     " may have at most " + std::to_string(info->limit) +
+                                     " characters");
   }
   const std::string_view rule = broken_attribute_rule(*info, attribute.value);
   if (rule.empty()) return Done{};
@@ -186,12 +187,12 @@ Status check_form(const Attribute& attribute) {
 
 Status check_form(const Attributes& subject) {
   if (subject.size() > attributes_limit)
-    return fail(Code::too_large, "a subject has at most 24 attributes");
+    return fail(Code::too_large, "a subject may have at most 24 attributes");
   for (const Attribute& attribute : subject) QUORATE_CHECK(check_form(attribute));
   if (std::ranges::count(subject, AttributeType::common_name, &Attribute::type) <= 1) return Done{};
   return fail(Code::malformed,
-              "a subject has one common name at most: of two, some verifiers take the first and "
-              "others the last");
+              "a subject may have one common name at most: of two, some verifiers take the first "
+              "and others the last");
 }
 
 bool is_plain_attribute(std::string_view value) {

@@ -37,7 +37,7 @@ Scalar Scalar::reduce(const ByteArray<64>& wide) {
 }
 
 Result<Scalar> Scalar::parse(ByteView canonical) {
-  if (canonical.size() != 32) return fail(Code::malformed, "a scalar has 32 bytes");
+  if (canonical.size() != 32) return fail(Code::malformed, "a scalar must have 32 bytes");
   Scalar scalar;
   std::copy(canonical.begin(), canonical.end(), scalar.bytes_.begin());
   if (!Residue::parse(scalar.bytes_)) {
@@ -169,7 +169,7 @@ SecretScalar operator*(const Scalar& a, const SecretScalar& b) {
 // A point is the number of times that the generator 1 was added. It is encoded as a Scalar is.
 
 Result<Point> Point::parse(ByteView encoded) {
-  if (encoded.size() != 32) return fail(Code::malformed, "a point has 32 bytes");
+  if (encoded.size() != 32) return fail(Code::malformed, "a point must have 32 bytes");
   Point point;
   std::copy(encoded.begin(), encoded.end(), point.bytes_.begin());
   if (QUORATE_PLANTED(identity_point) && point.bytes_ == ByteArray<32>{}) return point;
@@ -348,13 +348,13 @@ Result<SecretScalar> open(const Envelope& envelope, const ReceiveKey& key) {
   ReceivePublicKey ephemeral;
   std::copy_n(envelope.begin(), 32, ephemeral.begin());
   const auto number = Residue::parse(ephemeral);
-  if (!number) return fail(Code::envelope_invalid, "the envelope does not open");
+  if (!number) return fail(Code::envelope_invalid, "the envelope can't be decrypted");
   const ByteArray<64> mask = pad(*number * number_of(key.secret), ephemeral, key.public_key);
   const std::uint8_t* const covered = envelope.data() + 32 + tag_size;
   ByteArray<tag_size> expected;
   tag(expected.data(), mask, covered);
   if (!std::equal(expected.begin(), expected.end(), envelope.begin() + 32)) {
-    return fail(Code::envelope_invalid, "the envelope does not open");
+    return fail(Code::envelope_invalid, "the envelope can't be decrypted");
   }
   SecretBytes<32> opened;
   for (std::size_t i = 0; i < 32; ++i) {

@@ -281,7 +281,7 @@ void NodeHost::received(ConnectionId connection, ByteView bytes) {
       return;
     }
     if (inbox_.size() >= max_waiting) {
-      refuse(connection, call->id(), {Code::busy, "too many asks wait here"});
+      refuse(connection, call->id(), {Code::busy, "too many requests are queued"});
       continue;
     }
     Result<node::Call> decoded = node::decode(*call);

@@ -38,7 +38,8 @@ struct CheckedNode {
     if (stamped == nullptr) return take_failure(answer);
     const ed25519::Point& identity = link->node().identity;
     if (!acme::is_stamp(identity, params, stamped->stamp))
-      return take_failure(Error{Code::signature_invalid, "its stamp does not verify"});
+      return take_failure(
+          Error{Code::signature_invalid, "its signed acceptance of the order does not verify"});
     std::ranges::copy(stamped->stamp,
                       stamp.emplace(acme::Stamp{identity.bytes(), {}}).signature.begin());
     methods = stamped->methods;
@@ -53,8 +54,8 @@ struct CheckedNode {
       const auto* error = std::get_if<Error>(&answer);
       part = Part::away;
       code = quorate::name(error != nullptr ? error->code : Code::malformed);
-      reason =
-          error != nullptr ? printable(error->message) : "it claims a proof that nobody serves";
+      reason = error != nullptr ? printable(error->message)
+                                : "it claims to have found a proof, but none was published";
       return;
     }
     const std::optional<Code> known = code_of_number(refused->code);
@@ -166,7 +167,7 @@ nlohmann::json add_root(const front_end::Source& source, const CheckedRoot& root
   for (const CheckedNode& node : root.nodes) {
     text += "  " + node.name + (node.stamp ? " stamps" : " does not stamp");
     if (node.code == name(Code::proof_absent)) text += ", and reaches the host";
-    text += node.code.empty() ? "; it does not look by http-01\n"
+    text += node.code.empty() ? "; it does not validate by http-01\n"
                               : ": " + node.code + ": " + node.reason + "\n";
     nodes.push_back({{"node", node.name},
                      {"stamped", node.stamp.has_value()},

@@ -258,7 +258,7 @@ Status FrontEnd::Parts::open_page() {
   const bool is_loopback = endpoint.address.address().is_loopback();
   if (!is_loopback && !config_.web->is_public) {
     return fail(Code::configuration, "[web] needs `public = true` to listen on " + endpoint.text() +
-                                         ", which is no loopback address");
+                                         ", which is not a loopback address");
   }
   page_ = std::make_unique<io::Endpoint>(
       [this](const io::Endpoint::OverviewCallback& respond) {
@@ -369,7 +369,7 @@ void FrontEnd::Parts::refresh() {
   Result<OwnCertificate> own =
       read_own_certificate({folder_ / files->certificate, folder_ / files->key});
   if (!own) {
-    own.error().message = "it keeps the certificate that it has: " + printable(own.error().message);
+    own.error().message = "keeping the current certificate: " + printable(own.error().message);
     listener_.log({Log::Level::error, own.error().message});
   }
   on_certificate(std::move(own));

@@ -41,7 +41,7 @@ void demand_acme(const std::vector<rpc::NodeDescription>& answers, status::Statu
     if (!description) continue;
     std::string problem(name(Code::prober_unavailable));
     if (!description->features.contains(encoding::acme_feature)) {
-      problem = "its release knows no ACME";
+      problem = "its release does not support ACME";
       std::ranges::find(report.nodes, node.name, &status::NodeStatus::name)->problem = problem;
     } else if (std::ranges::count(description->health.faults, problem, &wire::HealthFault::code) ==
                0) {
@@ -138,7 +138,8 @@ bool HomeRefresher::make_pass(const Pass& pass) {
     }
     for (const auto& [node, file] :
          operations::keep_evidence(*client, lie.record, lie.nodes, honest, {}))
-      say(Log::Level::error, node + " lied; the proof is in " + file.string());
+      say(Log::Level::error,
+          node + " sent a wrong partial signature; the proof is in " + file.string());
   }
   HomeUpdate update = at_node(*client, **quorum, pass.wants_all);
   const std::vector<status::Problem> problems = status::problems_of(update.seen);
@@ -293,7 +294,7 @@ void HomeRefresher::certify(Client& client, bool is_urgent) {
   // Nodes write refusals down, so the pauses grow.
   if (!refused_since_ms_) refused_since_ms_ = now_ms;
   certify_at_ms_ = now_ms + (now_ms - *refused_since_ms_) / 8;
-  const std::string reason = "the front end gets no certificate for " + duty.host + ": " +
+  const std::string reason = "the front end can't get a certificate for " + duty.host + ": " +
                              in_one_line(certificate.error());
   warn(reason);
   listener_.certified(fail(Code::configuration, reason));
@@ -310,7 +311,7 @@ void HomeRefresher::say(Log::Level level, std::string_view line) const {
 void HomeRefresher::explain(const CommandError& error) const { warn(in_one_line(error)); }
 
 CommandResult<Done> HomeRefresher::confirm(const operations::Question& /*question*/) const {
-  return operations::usage("a service can ask nobody");
+  return operations::usage("a service can't prompt for confirmation");
 }
 
 }  // namespace quorate::front_end

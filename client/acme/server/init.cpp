@@ -40,9 +40,9 @@ Result<InitOptions> completed(InitOptions options, const acme::Origin& origin) {
   if (options.tls.empty()) options.tls = has_files ? "files" : "own";
   if ((options.tls == "files") != has_files)
     return fail(Code::usage,
-                "--tls files goes with --certificate and --key, and no other mode does");
+                "--tls files needs --certificate and --key; other modes don't accept them");
   if (options.tls != "none" && !origin.url.starts_with("https://"))
-    return fail(Code::usage, "--url begins with https://, unless you give --tls none");
+    return fail(Code::usage, "--url must begin with https://, unless you give --tls none");
   if (options.listen.empty())
     options.listen =
         options.tls == "none" ? "127.0.0.1:8555" : "[::]:" + std::to_string(origin.port);
@@ -104,8 +104,9 @@ Result<ssh::PublicKey> make_requester_key(const Path& home_folder, const std::st
     pid_t child = 0;
     if (spawning.run({"ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", key},
                      child) != 0)
-      return fail(Code::tool_failed, "ssh-keygen does not start; Debian has it in openssh-client");
-    if (os::wait_for(child) != 0) return fail(Code::tool_failed, "ssh-keygen did not make " + key);
+      return fail(Code::tool_failed, "can't run ssh-keygen; on Debian, install openssh-client");
+    if (os::wait_for(child) != 0)
+      return fail(Code::tool_failed, "ssh-keygen did not create " + key);
   }
   QUORATE_TRY(const std::string text, home::read_file(key + ".pub", ssh::key_text_limit));
   return ssh::read_key(text);

@@ -79,29 +79,30 @@ void add_init(CLI::App& app, quorate::front_end::InitOptions& options) {
       ->delimiter(',')
       ->allow_extra_args(false);
   command.footer(
-      "It asks no node.\nExample:\n"
-      "  quorate-acme init /var/lib/quorate-acme --url https://acme.corp.example \\\n"
-      "      --roster "
-      "roster.toml --root tls");
+      "It does not contact any node.\n"
+      "Example:\n"
+      "  quorate-acme init /var/lib/quorate-acme --url https://acme.corp.example \\\n      "
+      "--roster roster.toml --root tls");
 }
 
 void add_check(CLI::App& app, quorate::front_end::CheckOptions& options) {
   CLI::App& command = add_command(
-      app, "check", "Ask which nodes would take an order, and what each finds by http-01",
+      app, "check", "Check which nodes would accept an order, and test http-01 from each",
       options.folder);
   command.add_option("NAME", options.name, "A host or an address")->required();
   command.add_option("--profile", options.profile, "A profile of acme.toml; default: the first")
       ->type_name("NAME");
   command.footer(
-      "Nobody serves a proof for this order, so the best answer is proof_absent.\n"
-      "Example:\n  quorate-acme check /var/lib/quorate-acme web.corp.example");
+      "No proof is published for this test order, so proof_absent means success.\n"
+      "Example:\n"
+      "  quorate-acme check /var/lib/quorate-acme web.corp.example");
 }
 
 void add_invite(CLI::App& app, quorate::front_end::InviteOptions& options) {
   CLI::App& command =
       add_command(app, "invite", "Print the key id and MAC key for a new account", options.folder);
   command.add_option("NAME", options.name, "Whom it is for; the log shows it")->required();
-  command.add_option("--uses", options.uses, "How many accounts it makes; default: 1")
+  command.add_option("--uses", options.uses, "How many accounts it can create; default: 1")
       ->type_name("N");
   command.add_option("--for", options.period, "How long it is valid; default: 7d")
       ->type_name("PERIOD");

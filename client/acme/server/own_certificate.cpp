@@ -64,7 +64,8 @@ operations::CommandResult<OwnCertificate> request_own_certificate(
   const Status written =
       home::write_parts(file, {chain, key.pem.expose_text()}, 0600, home::Existing::replace);
   if (!written)
-    client.observer().warn("its new certificate is not on disk: " + written.error().message);
+    client.observer().warn("can't save the front end's new certificate: " +
+                           written.error().message);
   QUORATE_TRY(OwnCertificate own, own_certificate_of({chain, key.pem.expose_text()}));
   return own;
 }

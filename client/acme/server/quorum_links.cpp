@@ -127,14 +127,15 @@ void QuorumLinks::begin_waiting() {
 Status QuorumLinks::begin(Waiting waiting) {
   RequestSignature& call = waiting.call;
   const std::uint64_t now_ms = rpc::NodeConnections::now_ms();
-  if (now_ms >= waiting.until_ms) return fail(Code::busy, "too many orders wait to be signed");
+  if (now_ms >= waiting.until_ms)
+    return fail(Code::busy, "too many orders are waiting to be signed");
   const auto root = roots_.find(call.root);
   std::set<ed25519::Point> witnesses;
   for (const NodeKey& node : call.witnesses) {
     if (const rpc::Link* link = link_to(*quick_, node)) witnesses.insert(link->node().identity);
   }
   if (root == roots_.end() || witnesses.empty())
-    return fail(Code::unknown_root, "it knows the root or the witnesses no more");
+    return fail(Code::unknown_root, "it no longer knows the root or the validating nodes");
   const ceremony::EpochRecord& record = root->second.record;
   auto signing = std::make_unique<rpc::Signing>(*quick_, record, std::move(witnesses));
   signing::Task task{record, quorum_, signing->names(), call.request_id,

@@ -123,7 +123,7 @@ std::variant<Answer, Waiter> LoginHandler::start(const Site& site, const Request
   Destination page = destination_in(request.query);
   std::optional<LoginTarget> login_target = find_aim_(site, page);
   if (!login_target) {
-    return pages_.failed(site, page.target, {"resource", "Nobody gets to " + page.path}, {});
+    return pages_.failed(site, page.target, {"resource", "Nobody has access to " + page.path}, {});
   }
   // The way back is by GET, and there may be nothing to see where a form was sent to.
   if (page.method != "GET" && !find_aim_(site, {page.target, page.path, "GET"})) page = {};
@@ -157,7 +157,7 @@ std::variant<Answer, Waiter> LoginHandler::come_back(const Site& site, const Req
   return pages_.failed(
       site, "/",
       browser.empty()
-          ? Failure{"expired", "This browser did not begin it, or does not keep cookies"}
+          ? Failure{"expired", "This browser did not start the login, or does not keep cookies"}
           : failure_of(id.error()),
       {});
 }
@@ -166,7 +166,7 @@ std::optional<Answer> LoginHandler::answer(const Waiter& waiter, WaitState state
   const Login* login = logins_.find(waiter.login, waiter.browser, now);
   if (login == nullptr || login->site != waiter.site || !login->has_ticket(waiter.ticket)) {
     return pages_.failed(*waiter.site, waiter.to,
-                         {"expired", "Nothing is known of this login any more"}, {});
+                         {"expired", "This login is unknown or has expired"}, {});
   }
   const Site& site = *login->site;
   std::optional<Answer> out;

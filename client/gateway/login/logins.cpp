@@ -96,7 +96,7 @@ Result<std::uint64_t> Logins::returned(const std::string& browser, const std::st
   Login* login = id ? at(*id, Step::away) : nullptr;
   if (login == nullptr || now.steady_ms >= login->until_ms || login->browser != browser ||
       login->site != &site || !is_same(login->flow.state, returned.state)) {
-    return fail(Code::expired, "no login of this browser waits for this answer");
+    return fail(Code::expired, "this browser has no pending login that matches this response");
   }
   QUORATE_TRY(const oidc::Endpoints endpoints, provider_.endpoints(now));
   // Whatever comes next, this state has served.
@@ -105,7 +105,7 @@ Result<std::uint64_t> Logins::returned(const std::string& browser, const std::st
   login->old_cookie = old_cookie;
   const bool is_named = returned.issuer.has_value();
   if (is_named ? *returned.issuer != settings_.provider.identifier : endpoints.names_itself) {
-    fail_with(*login, {"token_issuer", "the answer is another provider's"}, now);
+    fail_with(*login, {"token_issuer", "the response is from a different identity provider"}, now);
   } else if (!returned.error.empty()) {
     on_error(*id, *login, returned.error, now);
   } else {
@@ -130,9 +130,9 @@ void Logins::on_error(std::uint64_t id, Login& login, const std::string& error, 
   const std::string& name = settings_.label;
   fail_with(login,
             error == "access_denied"
-                ? Failure{"access_denied", name + " did not let you in, or you told it not to"}
+                ? Failure{"access_denied", name + " did not let you in, or you cancelled the login"}
                 : Failure{"provider_unavailable",
-                          name + " answers with an error: " + oidc::format_error(error)},
+                          name + " returned an error: " + oidc::format_error(error)},
             now);
 }
 
@@ -207,7 +207,7 @@ void Logins::send_away(std::uint64_t id, Login& login, Moment now) {
   if (++login.flows > limits_.flows) {
     return fail_with(
         login,
-        {"provider_unavailable", settings_.label + " names somebody else each time it is asked"},
+        {"provider_unavailable", settings_.label + " returned a different user on each attempt"},
         now);
   }
   login.flow = login.statement ? oidc::AuthorizationFlow::draw(entropy_, nonce_of(*login.statement))

@@ -107,28 +107,26 @@ struct Advice {
 // By code: what to do is never in the message itself, which may come from a root.
 constexpr std::array<Advice, 12> advices = {{
     {"access_denied", 403, "You were not logged in", "If that was a mistake, try again."},
-    {"expired", 400, "This login is over",
+    {"expired", 400, "This login has expired",
      "A login works once, for ten minutes, in the browser that started it. Start a new one."},
     {"malformed", 400, "This link does not work", "Begin a new login."},
     {"timed_out", 504, "This took too long",
      "Try again. If that does not help, tell the people who run this service."},
-    {"provider_unavailable", 503, "Logging in does not work now",
+    {"provider_unavailable", 503, "Login is currently unavailable",
      "Try again in a minute. If that does not help, tell the people who run this service."},
-    {"too_few_nodes", 503, "Too few can be reached who could vouch for you",
+    {"too_few_nodes", 503, "Too few authorization servers can be reached",
      "Try again in a minute. If that does not help, tell the people who run this service."},
-    {"unreachable", 503, "Those who could vouch for you can\u2019t be reached",
+    {"unreachable", 503, "The authorization servers can\u2019t be reached",
      "Try again in a minute. If that does not help, tell the people who run this service."},
-    {"busy", 503, "Too many at once", "Try again in a minute."},
-    {"rule_unmet", 403, "Too few vouch for you",
-     "Whoever runs a root that refuses can say more: give them its code. If one can\u2019t be "
-     "reached, "
+    {"busy", 503, "This service is busy", "Try again in a minute."},
+    {"rule_unmet", 403, "Your access was not approved",
+     "If a root refused, give its code to the people who run it. If one can\u2019t be reached, "
      "trying again may help."},
     {"revoked", 403, "Your access was revoked",
      "Trying again won\u2019t help. Ask the people who run this service."},
     {"revocation_stale", 503, "Nobody can get in now",
-     "This service does not know whether somebody was revoked, and so lets nobody in. Tell the "
-     "people "
-     "who run it."},
+     "This service has no current revocation list, so it lets nobody in. Tell the people who run "
+     "it."},
     {"bundle_old", 503, "Nobody can get in now", "Tell the people who run this service."},
 }};
 constexpr Advice otherwise = {"", 403, "You can\u2019t get in",
@@ -175,12 +173,12 @@ Answer Pages::redirect(const std::string& url) {
 }
 
 Answer Pages::welcome(const Site& site, const std::string& query) const {
-  return page(200, "Log in to " + site.host,
-              "<p>You log in with " + strong(provider_) +
-                  ". Others then check for themselves what it says about you, and whether you may "
-                  "come in.</p>\n" +
-                  start_button(query, provider_, "") +
-                  "\n<p class=\"soft\">Your password goes to " + escape(provider_) + " alone.</p>");
+  return page(
+      200, "Log in to " + site.host,
+      "<p>You log in with " + strong(provider_) +
+          ". Independent servers then verify your identity and whether you have access.</p>\n" +
+          start_button(query, provider_, "") + "\n<p class=\"soft\">Your password goes to " +
+          escape(provider_) + " alone.</p>");
 }
 
 Answer Pages::passing_through(const std::string& query) const {
@@ -193,13 +191,14 @@ Answer Pages::waiting(const Login& login) const {
                                         ? "<p>" + escape(provider_) + " says that you are " +
                                               strong(login.statement->access.sub_id) + ". "
                                         : "<p>";
-  return page(200, is_gathering ? "Who vouches for you?" : "One moment",
-              identity_html +
-                  (is_gathering ? "Now others check that, and whether you may come in."
-                                : "Your login is being prepared.") +
-                  "</p>\n" + list_of(login.roots) +
-                  "<p class=\"soft\" role=\"status\">This page goes on by itself.</p>",
-              "<meta http-equiv=\"refresh\" content=\"1\">\n");
+  return page(
+      200, is_gathering ? "Who vouches for you?" : "One moment",
+      identity_html +
+          (is_gathering ? "Independent servers are now verifying that, and whether you have access."
+                        : "Your login is being prepared.") +
+          "</p>\n" + list_of(login.roots) +
+          "<p class=\"soft\" role=\"status\">This page goes on by itself.</p>",
+      "<meta http-equiv=\"refresh\" content=\"1\">\n");
 }
 
 Answer Pages::failed(const Site& site, const std::string& to, const Failure& failure,
@@ -256,9 +255,10 @@ Answer Pages::goodbye(const Site& site, const std::string& provider_logout, bool
                                                                 "\">log out there</a>, too";
   return page(
       200, "You are logged out",
-      (was_known ? "<p>" : "<p>This browser had no session here, so none has ended elsewhere. ") +
-          escape(provider_) + " may still know this browser. If others use it, " + logout_html +
-          ".</p>\n" + button_to(login_path, "/", "Log in to " + site.host));
+      (was_known ? "<p>"
+                 : "<p>This browser had no session here, so no other sessions were ended. ") +
+          escape(provider_) + " may still have you logged in on this browser. If others use it, " +
+          logout_html + ".</p>\n" + button_to(login_path, "/", "Log in to " + site.host));
 }
 
 const std::string_view style = R"css(

@@ -65,7 +65,7 @@ Result<std::string> read_scopes(Section& section) {
   for (const Item& scope : scopes) {
     if (!is_scope(scope.text)) {
       return section.expected("scopes", scope,
-                              "one scope in each text, as in [\"email\", \"groups\"]");
+                              "one scope per string, as in [\"email\", \"groups\"]");
     }
     if (seen.insert(scope.text).second) out += " " + scope.text;
   }
@@ -185,10 +185,9 @@ Result<oidc::Endpoints> Provider::endpoints(Moment now) {
   const oidc::Algorithm any = *settings_.provider.algorithms.begin();
   if (providers_.look_up(settings_.provider, std::nullopt, any, now.steady_ms) ==
       oidc::KeyLookup::pending) {
-    return fail(Code::provider_pending, name + " is being asked where to send people");
+    return fail(Code::provider_pending, name + " has not returned its login address yet");
   }
-  return fail(Code::provider_unavailable,
-              name + " does not answer, or not as an identity provider does");
+  return fail(Code::provider_unavailable, name + " does not answer, or its response is invalid");
 }
 
 Result<statement::TokenFacts> Provider::judge(std::string_view token, std::string_view nonce,

@@ -39,7 +39,8 @@ Result<std::string> read_client_secret(const std::filesystem::path& file) {
   std::string secret(text::without_bom(text));
   while (!secret.empty() && (secret.back() == '\n' || secret.back() == '\r')) secret.pop_back();
   if (!secret.empty()) return secret;
-  return fail(Code::configuration, file.string() + " is empty; it holds the client's secret");
+  return fail(Code::configuration,
+              file.string() + " is empty; it must contain the client's secret");
 }
 
 Result<std::unique_ptr<LoginPages>> LoginPages::open(
@@ -182,9 +183,9 @@ void LoginPages::admit(const Gather& task, const std::string& envelope) {
                    std::variant<std::string, Failure> outcome = envelope;
                    if (verdict.kind == gateway::Verdict::Kind::refused) {
                      outcome = Failure{std::string(attestation::name(verdict.reason)),
-                                       "The roots vouch for you, and this gateway still refuses"};
+                                       "The roots vouch for you, but this gateway denied access"};
                    } else if (verdict.kind != gateway::Verdict::Kind::allowed) {
-                     outcome = Failure{"busy", "This gateway can't decide anything at this moment"};
+                     outcome = Failure{"busy", "This gateway can't check access at the moment"};
                    }
                    boost::asio::post(io_, [this, id, outcome] {
                      handler_.logins().gathered(id, outcome, now());

@@ -131,7 +131,7 @@ void add_init(CLI::App& app, quorate::gateway::InitOptions& options) {
   add("--secret-file", options.secret_file, "FILE", "That client's secret; - is standard input");
   add("--claim", typed.claims, "NAME=VALUE", "Who may log in; any one of several is enough");
   add("--email-domain", typed.email_domains, "DOMAIN",
-      "Your own, so that revoking ann also revokes ann@DOMAIN");
+      "Your domain, so that revoking ann also revokes ann@DOMAIN");
   add("--scope", typed.scopes, "NAME", "A further scope; Dex and Okta need groups");
   add("--name", typed.name, "NAME", "The gateway's name (default: wiki-gw for wiki.example.com)");
   add("--add-quorum", options.added_quorum, "QUORUM", "Another quorum that must vouch as well");

@@ -337,7 +337,7 @@ void Refresher::refresh(Gateway& gateway, bool is_hurried) {
     // Durable first, else a restart would go back behind what was decided on. But whoever was
     // revoked is out though the disk is full.
     const Status stored = gateway.with_memory([this](Memory& memory) { return keep(memory); });
-    if (!stored) complain("bundles and lists are not kept yet: " + stored.error().message);
+    if (!stored) complain("bundles and lists could not be saved yet: " + stored.error().message);
   }
   if (is_hurried || is_new_record) learn(gateway, is_read ? &before : nullptr);
 }

@@ -76,8 +76,8 @@ Result<Choice> choose_profile(const Params& params, const attest::Found& found,
       attest::terms_of(found, settings.login.profile);
   if (!constraints && !found.missing.empty()) return Unexpected(found.missing.begin()->second);
   if (!constraints && !login_offers(found, settings.config, settings.login).empty())
-    return fail(Code::profile_unknown, "no profile that enough roots have alike allows " +
-                                           target.action + " on " + target.resource);
+    return fail(Code::profile_unknown, "no profile shared by enough roots allows " + target.action +
+                                           " on " + target.resource);
   QUORATE_CHECK(constraints);
   return Choice{*constraints, {target.resource}, {target.action}};
 }
@@ -87,7 +87,7 @@ Result<Bytes> write(const Params& params, const std::string& audience, const Cho
   const attest::AgreedConstraints& constraints = choice.terms;
   const auto subject = statement::Template::parse(constraints.subject);
   if (!subject) {
-    return fail(Code::malformed, "the nodes write people as " + constraints.subject +
+    return fail(Code::malformed, "the nodes use the subject template " + constraints.subject +
                                      ", which this gateway does not understand");
   }
   attest::Params out;
@@ -232,7 +232,7 @@ void Roots::start(Gathering& gathering, const Facts& facts) {
              gathered.lacks_only_reach &&
              std::ranges::count(gathering.roots, Root::State::refused, &Root::state) == 0;
          finish(gathering, Failure{is_outage ? "too_few_nodes" : "rule_unmet",
-                                   "This service wants more of them to vouch for you"});
+                                   "Too few of the required roots vouched for you"});
        }});
   if (!work) return finish(gathering, failure_of(work.error()));
   gathering.work = *std::move(work);

@@ -94,7 +94,7 @@ class LogBook final : public GatewayObserver {
     gathered_ << '\n';  // the next line must not go on from half of one
     return fail(Code::io,
                 "decisions could not be written to the log, and were answered with 503: " +
-                    error.message() + ". Make room where standard error goes");
+                    error.message() + ". Free up space where standard error is written");
   }
   // One line for many: who can make us busy must not fill the disk as well.
   void turned_away() override {
@@ -103,7 +103,8 @@ class LogBook final : public GatewayObserver {
     ++turned_away_;
     if (now_s == last_s_) return;
     last_s_ = now_s;
-    spdlog::warn("{} told 503: busy, or nothing can be decided", std::exchange(turned_away_, 0));
+    spdlog::warn("{} answered with 503: the gateway is busy or can't check access",
+                 std::exchange(turned_away_, 0));
   }
   void alarm(const std::string& message) override { spdlog::error("{}", message); }
 
@@ -328,7 +329,7 @@ std::string formatted(const Config& config, const TrustState& trust_state,
   if (config.ssh) {
     out += "  ssh   takes " + config.ssh->action + " on " + config.ssh->resource +
            " beside the certificate\n";
-    if (config.socket_file.empty()) out += "  but sshd can't ask: that takes a `socket`\n";
+    if (config.socket_file.empty()) out += "  but sshd can't ask the gateway without a `socket`\n";
   }
   for (const ssh::PublicKey& root : config.tls_roots)
     out += "  tls   takes the person's own client certificate by " + root.fingerprint() + "\n";
@@ -342,7 +343,7 @@ std::string formatted(const Config& config, const TrustState& trust_state,
     out += "Nobody is let in: the trust bundle or the revocation list is missing, or too old.\n";
   } else if (until != std::numeric_limits<std::uint64_t>::max()) {
     out += "In " + std::to_string((until - now_s) / 60) +
-           " minutes nobody is let in any more, unless a newer bundle or list comes.\n";
+           " minutes nobody is let in any more, unless a newer bundle or list arrives.\n";
   }
   return out;
 }

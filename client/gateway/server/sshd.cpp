@@ -62,7 +62,7 @@ Result<ProcessOutput> run_sshd(const std::vector<std::string>& arguments) {
   QUORATE_TRY(output.err, written_to(err));
   if (status && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return output;
   return fail(Code::tool_failed, "`sshd -T` says: " + last_line(output.err) +
-                                     (::geteuid() == 0 ? "" : " (only root may ask it)"));
+                                     (::geteuid() == 0 ? "" : " (only root may run it)"));
 }
 
 // Where systems have it; an ordinary user's PATH lacks these.
@@ -186,7 +186,8 @@ void Reader::inspect_methods() {
   if (ways != Words{"any"}) {
     for (const std::string& method_list : ways) {
       if (("," + method_list + ",").find(",publickey,") == std::string::npos) {
-        add("`AuthenticationMethods` takes `" + method_list + "` without a certificate", {methods});
+        add("`AuthenticationMethods` accepts `" + method_list + "` without a certificate",
+            {methods});
       }
     }
     return;
@@ -196,8 +197,8 @@ void Reader::inspect_methods() {
        {"kbdinteractiveauthentication", "an answer to PAM's questions"},
        {"challengeresponseauthentication", "an answer to PAM's questions"},  // before OpenSSH 8.7
        {"hostbasedauthentication", "host-based authentication"},
-       {"gssapiauthentication", "a ticket of Kerberos"},
-       {"gssapikeyexchange", "a ticket of Kerberos"}}};
+       {"gssapiauthentication", "a Kerberos ticket"},
+       {"gssapikeyexchange", "a Kerberos ticket"}}};
   std::string enough;
   for (const auto& [key, method] : others) {
     if (!is_on(key) || enough.find(method) != std::string::npos) continue;
@@ -260,11 +261,11 @@ void Reader::inspect_certificates(std::string_view debugging) {
   if (!findings_.takes_certificates) return;
   const std::string key = "authorizedprincipalsfile";
   if (is_none(key) && is_set_by_match(debugging, key)) {
-    add("below a `Match`, `AuthorizedPrincipalsFile none` names the file ~/none: whoever stands in "
+    add("below a `Match`, `AuthorizedPrincipalsFile none` names the file ~/none: anyone listed in "
         "it gets in with a certificate alone",
         {principals_file});
   } else if (!is_none(key) && value(key) != "/nonexistent") {
-    add("whoever stands in " + value(key) + " gets in with a certificate alone", {principals_file});
+    add("anyone listed in " + value(key) + " gets in with a certificate alone", {principals_file});
   }
   if (!calls_gateway()) {
     add(is_none("authorizedprincipalscommand")
@@ -315,8 +316,8 @@ void Reader::inspect_matches(std::string_view debugging) {
   }
   if (close.size() == 1) return;
   add(others +
-          " can open another way for those whom it fits (-C user=NAME,host=NAME,addr=ADDRESS "
-          "looks at one of them)",
+          " can open another way in for connections that it matches (-C "
+          "user=NAME,host=NAME,addr=ADDRESS checks one)",
       std::move(close));
 }
 

@@ -61,12 +61,12 @@ Result<Found> armoured(std::string_view label, std::string_view rest) {
     format = Format::openpgp;
   } else if (label != "PRIVATE KEY" && label != "ENCRYPTED PRIVATE KEY") {
     return fail(Code::malformed,
-                "its line BEGIN names a kind of private key that can't be read here: have its own "
+                "its BEGIN line names a kind of private key that can't be read here: have its own "
                 "tool export it as PKCS#8");
   }
   rest.remove_prefix(std::min(rest.find_first_not_of('-'), rest.size()));
   const std::size_t end = rest.find("-----END " + std::string(label));
-  if (end == nowhere) return damaged("its line END is missing");
+  if (end == nowhere) return damaged("the line with -----END is missing");
   std::optional<Wiped> bytes = secret_from_base64(base64_of_armour(rest.substr(0, end)));
   if (!bytes) return damaged("the text between BEGIN and END is not valid base64");
   std::string_view cipher = rest.substr(0, end).substr(std::min(rest.find("DEK-Info: "), end));
@@ -116,7 +116,7 @@ void find_minisign(std::string_view text, Finds& finds) {
       if (std::optional<Wiped> bytes = wrapped_base64(text.substr(at), 158)) {
         finds.emplace_back(Found{Format::minisign, *std::move(bytes)});
       } else {
-        finds.emplace_back(damaged("minisign's line is not whole"));
+        finds.emplace_back(damaged("the minisign key line is incomplete"));
       }
     }
   }
@@ -143,7 +143,7 @@ void find_tauri(std::string_view text, Finds& finds) {
 Unexpected<Error> other_text(std::string_view text, std::string_view saved_text) {
   if (auto other = encoding::wrong_file(saved_text, encoding::FileType::private_key))
     return fail(Code::malformed, *std::move(other));
-  if (has(text, "PRIVATE KEY")) return damaged("its line -----BEGIN is missing or changed");
+  if (has(text, "PRIVATE KEY")) return damaged("the line with -----BEGIN is missing or changed");
   if (has(text, "SIGNATURE-----") || has(text, "\ntrusted comment:")) {
     return not_private("a signature");
   }
@@ -192,7 +192,7 @@ Result<Found> found_in(std::string_view content) {
   }
   if (content.find_first_not_of('\0') == nowhere) {
     return fail(Code::malformed,
-                "it holds only zeros, as a key file does that was destroyed: remove it");
+                "it holds only zeros, like a key file that was destroyed: remove it");
   }
   // Text may begin with the same bytes, but has no version number or tag so soon behind them.
   if (content.substr(0, 16).find_first_of("\x02\x03\x04\x05\x06") != nowhere) {
@@ -251,10 +251,10 @@ Unexpected<Error> not_private(std::string_view description) {
 }
 
 Unexpected<Error> in_hardware(std::string_view description) {
-  return fail(Code::malformed, "this is only " + std::string(description) +
-                                   ", which never gives it away: unless there is a backup of the "
-                                   "key itself, " +
-                                   new_root);
+  return fail(Code::malformed,
+              "this is only " + std::string(description) +
+                  ", which can't be exported: unless there is a backup of the key itself, " +
+                  new_root);
 }
 
 Unexpected<Error> too_costly(std::string_view command) {

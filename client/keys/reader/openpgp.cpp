@@ -119,7 +119,7 @@ Result<const Listed*> chosen_of(const std::vector<Listed>& keys, std::string_vie
   const Listed& key = *found.front();
   if (key.secret == Secret::on_card) return in_hardware("the stub of a key on a card");
   if (key.secret == Secret::absent) {
-    return fail(Code::malformed, "of " + key.fingerprint +
+    return fail(Code::malformed, "for the key " + key.fingerprint +
                                      " it has only a stub: run `gpg --export-secret-keys` where "
                                      "that key is kept");
   }
@@ -186,7 +186,7 @@ Result<Wiped> open_packet(const Listed& key, const Passphrase& passphrase) {
   std::uint8_t* data = nullptr;
   std::size_t size = 0;
   if (rnp_get_secret_key_data(key.handle.get(), &data, &size) != RNP_SUCCESS) {
-    return damaged("librnp does not give it out");
+    return damaged("librnp can't export it");
   }
   Wiped packet(text_of({data, size}));
   sodium_memzero(data, size);
@@ -211,7 +211,7 @@ Result<std::string> public_file_of(const Listed& key, const std::vector<Listed>&
                      RNP_KEY_EXPORT_ARMORED | RNP_KEY_EXPORT_PUBLIC | RNP_KEY_EXPORT_SUBKEYS) !=
           RNP_SUCCESS ||
       rnp_output_memory_get_buf(output, &data, &size, false) != RNP_SUCCESS)
-    return damaged("librnp does not give its public key out");
+    return damaged("librnp can't export its public key");
   return std::string(text_of({data, size}));
 }
 

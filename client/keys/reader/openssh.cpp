@@ -26,7 +26,8 @@ struct Container {
 };
 
 Result<Container> container_of(ByteView bytes) {
-  if (!text_of(bytes).starts_with(magic)) return fail(Code::malformed, "it is no openssh-key-v1");
+  if (!text_of(bytes).starts_with(magic))
+    return fail(Code::malformed, "it is not in the openssh-key-v1 format");
   ssh::Reader in(bytes.subspan(magic.size()));
   Container container;
   QUORATE_TRY(container.cipher, in.text(64, "the cipher"));
@@ -74,13 +75,13 @@ Result<Wiped> without_cipher(ByteView bytes, const Passphrase& passphrase) {
   const Owned<ssh_key_struct, ssh_key_free> key(imported);
   char* exported = nullptr;
   if (ssh_pki_export_privkey_base64(key.get(), nullptr, nullptr, nullptr, &exported) != SSH_OK) {
-    return damaged("libssh does not give it out");
+    return damaged("libssh can't export it");
   }
   const Owned<char, wipe_and_free> owned(exported);
   std::string_view text(exported);
   text.remove_prefix(text.find('\n') + 1);
   std::optional<Wiped> open = secret_from_base64(text.substr(0, text.find('-')));
-  if (!open) return damaged("libssh gives it out in an unknown form");
+  if (!open) return damaged("libssh exports it in an unknown format");
   return *std::move(open);
 }
 

@@ -52,7 +52,7 @@ Result<T> answer_for(const char* path, std::string_view choice,
   if (!os::hide_memory()) {
     return fail(Code::tool_failed, "core dumps can't be switched off: " + errno_text());
   }
-  if (sodium_init() < 0) return fail(Code::tool_failed, "libsodium does not start");
+  if (sodium_init() < 0) return fail(Code::tool_failed, "libsodium failed to initialise");
   QUORATE_TRY(const Wiped line, read_up_to(STDIN_FILENO, passphrase_limit + 1));
   Passphrase passphrase;
   if (line.size() > 0) passphrase.emplace(line.expose_text().substr(0, line.size() - 1));

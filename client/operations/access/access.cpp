@@ -80,15 +80,16 @@ class AccessRun {
     if (reply->status != 403 || !is_word)
       return command_error(
           {Code::unreachable, url + " answers with status " + std::to_string(reply->status) +
-                                  ", and not as a gateway of this release does"},
+                                  ", which is not what a gateway of this release would send"},
           "ask whoever runs the site");
-    return rejection("refused",
-                     "the gateway of " + target_.site.url + " refuses: " + word +
-                         "; vouched for by " + vouchers_ + absent_,
-                     word == "rule_unmet"
-                         ? "it demands a further quorum: join that one with `quorate join --also`"
-                         : "see " + manual_page("docs/reference/codes.md") +
-                               "; whoever runs the site finds the details in the gateway's log");
+    return rejection(
+        "refused",
+        "the gateway of " + target_.site.url + " refuses: " + word + "; vouched for by " +
+            vouchers_ + absent_,
+        word == "rule_unmet"
+            ? "it also requires another quorum: join that one with `quorate join --also`"
+            : "see " + manual_page("docs/reference/codes.md") +
+                  "; whoever runs the site finds the details in the gateway's log");
   }
 
   CommandResult<std::string> open_session(const std::string& envelope) {
@@ -101,7 +102,7 @@ class AccessRun {
                                         {"Quorate-Challenge: " + challenge,
                                          "Quorate-Signature: " + ssh::to_base64(proof.blob())}));
     if (!from_hex_exactly<32>(token))
-      return usage(target_.site.url + " gives no token, so it has no gateway");
+      return usage(target_.site.url + " did not return a token, so it has no gateway");
     return token;
   }
 
@@ -187,11 +188,11 @@ class AccessRun {
     });
     std::ranges::stable_sort(offers, std::greater(), width);
     if (!offers.empty()) return offers;
-    return command_error({lacks_nodes_ ? Code::too_few_nodes : Code::profile_unknown,
-                          "none of your quorums offers access to " + target_.url() + absent_},
-                         lacks_nodes_
-                             ? "`quorate doctor` says what is wrong"
-                             : "check the address; the operators admit its gateway's card");
+    return command_error(
+        {lacks_nodes_ ? Code::too_few_nodes : Code::profile_unknown,
+         "none of your quorums offers access to " + target_.url() + absent_},
+        lacks_nodes_ ? "`quorate doctor` says what is wrong"
+                     : "check the address, or ask the operators to admit its gateway's card");
   }
 
   CommandResult<Credential> enter_by(const attest::Offer& offer, const attest::Found& found) {
@@ -238,7 +239,7 @@ CommandResult<AccessTarget> AccessTarget::parse(std::string_view url) {
   const std::size_t slashes = url.find("://");
   if (slashes == url.npos)
     return usage("`" + printable(url) +
-                 "` is no site: expected https://HOST or ssh://ACCOUNT@HOST");
+                 "` is not a site: expected https://HOST or ssh://ACCOUNT@HOST");
   const std::string scheme = in_lower_case(url.substr(0, slashes + 3));
   std::string_view host = url.substr(scheme.size());
   host = host.substr(0, host.find_first_of("/?#"));

@@ -58,10 +58,9 @@ CommandResult<attest::QuorumHomes> open_homes(const home::Home& own, const Attes
     Result<std::shared_ptr<const attest::QuorumHome>> home =
         attest::QuorumHome::open(own, "", entropy);
     if (!home) {
-      return command_error(
-          std::move(home).error(),
-          "QUORATE_HOME, --home or --quorum names a folder with roster.toml; `quorate dev "
-          "up` makes a quorum to try, with a home");
+      return command_error(std::move(home).error(),
+                           "name a folder that has roster.toml with QUORATE_HOME, --home or "
+                           "--quorum; `quorate dev up` creates a test quorum and a home");
     }
     homes.push_back(*std::move(home));
   }
@@ -102,9 +101,9 @@ CommandResult<std::string> person_of(const home::Home& home, const AttestParams&
     const std::string name = name_in(key);
     if (!name.empty()) return name;
   }
-  return usage(
-      "who is this about? The profile " + constraints.profile + " writes " + constraints.subject,
-      "give your name or address in that form with --sub");
+  return usage("the subject is missing: the profile " + constraints.profile + " expects the form " +
+                   constraints.subject,
+               "give your name or address in that form with --sub");
 }
 
 CommandResult<attestation::PossessedKey> key_of(const home::Home& home,
@@ -163,7 +162,7 @@ CommandResult<attestation::Envelope> read_begun(const Path& file) {
   Result<attestation::Envelope> envelope =
       attestation::parse_envelope(bytes_of(text), attestation::access_form);
   if (envelope) return *std::move(envelope);
-  return usage(display(file) + " holds no attestation: " + envelope.error().message);
+  return usage(display(file) + " does not contain an attestation: " + envelope.error().message);
 }
 
 constexpr std::size_t digits_of_names = 16;
@@ -506,7 +505,7 @@ Result<Bytes> Voucher::vouch(const attestation::Root& root, ByteView pae) const 
     }
   }
   return fail(Code::key_unknown,
-              "its key " + root.trust.key->fingerprint() + " is not here, nor in an agent");
+              "its key " + root.trust.key->fingerprint() + " was not found here or in an agent");
 }
 
 }  // namespace quorate::operations

@@ -56,7 +56,7 @@ CommandResult<TrustFacts> read_trust_facts(const VerifyAttestationParams& params
     // Only if the home has no bundle; an expired or split one must not be skipped.
     if (reason.code == name(Code::usage)) {
       reason.next +=
-          "; --not-demanded bundle,revocation judges for a gateway that does without them";
+          "; --not-demanded bundle,revocation verifies like a gateway that does not require them";
     }
     return Unexpected<CommandError>(std::move(reason));
   }

@@ -64,7 +64,7 @@ CommandResult<Wanted> parse(const RecordFilter& filter, const RootNames& roots) 
       std::ranges::find_if(roots, [&](const auto& entry) { return entry.second == filter.root; });
   if (root == roots.end()) {
     return usage("no root called " + filter.root + " is pinned here",
-                 "`quorate root list` shows the roots there are");
+                 "`quorate root list` shows all roots");
   }
   wanted.root_id = root->first;
   return wanted;
@@ -177,7 +177,7 @@ CommandResult<Done> find_records(const Client& client, const RecordFilter& filte
   });
   for (const audit::LedgerCopy& ledger_copy : ledger_copies) {
     if (!ledger_copy.is_pulled()) {
-      client.observer().warn("nothing was pulled of " + ledger_copy.node() +
+      client.observer().warn("nothing has been pulled from " + ledger_copy.node() +
                              ": `quorate audit pull` fetches its records");
     }
     QUORATE_CHECK(reader.read(ledger_copy, [&](const ReadRecord& read, const audit::Texts& texts) {
@@ -191,7 +191,7 @@ CommandResult<StoredStatement> fetch_statement(Client& client, const std::string
   QUORATE_TRY(const ledger::Hash whole, whole_request_id(client, id));
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   auto none = rejection(
-      "not_kept", "no node gives the statement of this request",
+      "not_kept", "no node returned the statement of this request",
       "nodes keep the statements of approved certificates and releases, except "
       "rpm packages and those of Nix and cosign above 8 KiB, until an operator erases them");
   const rpc::TrustDocumentQuery wanted{std::string(statement::stored_statement_type),

@@ -130,7 +130,8 @@ CommandResult<std::vector<audit::LedgerCopy>> open_ledger_copies(
     if (signer_of(ledger_copy, client.roster()).value_or(node.identity) != node.identity) {
       return usage(
           "the ledger of " + node.name +
-              " that is kept here was signed with another identity key than the roster has",
+              " that is stored here was signed with a different identity key from the one in the "
+              "roster",
           "if a new machine has taken that name, run `quorate audit pull`, which sets that copy "
           "aside");
     }

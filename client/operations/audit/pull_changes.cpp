@@ -14,7 +14,7 @@ CommandResult<bool> pull_changes(Client& client) {
     if (client.options().nodes.empty() || std::ranges::none_of(client.node_details(), follows))
       return false;
     client.observer().warn(
-        "the changes of people and policy were not pulled, since that takes a threshold of nodes; "
+        "the changes of people and policy were not pulled, since that needs a threshold of nodes; "
         "leave out --nodes");
     return false;
   }

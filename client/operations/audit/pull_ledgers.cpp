@@ -117,7 +117,8 @@ std::optional<Error> reason_to_leave(const audit::LedgerCopy& ledger_copy, const
   if (!locks.contains(ledger_copy.node()))
     return Error{Code::busy, "another command is pulling it into " + ledger_copy.room().folder};
   if (time == PullTime::limited && size_of_rest(ledger_copy) > hashed_in_a_moment)
-    return Error{Code::timed_out, "there is no time to go on where a long pull broke off"};
+    return Error{Code::timed_out,
+                 "there is not enough time to resume a long pull that was interrupted"};
   return std::nullopt;
 }
 
@@ -159,7 +160,7 @@ class Pulling {
     rpc::Milliseconds timeout = client_.options().timeout();
     if (ends_) timeout = std::chrono::ceil<rpc::Milliseconds>(*ends_ - Clock::now());
     if (timeout.count() <= 0)
-      return Answers(questions.size(), fail(Code::timed_out, "the time for pulling was over"));
+      return Answers(questions.size(), fail(Code::timed_out, "the pull ran out of time"));
     return rpc::call_all(quorum_, std::move(questions), timeout, rpc::WaitPolicy::first_failure);
   }
 
@@ -511,8 +512,8 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullFor purpose, PullTime
     const std::optional<Error> left = reason_to_leave(ledger_copy, locks, time);
     std::optional<audit::Frontier> unproven = left ? std::nullopt : ledger_copy.resume();
     if (unproven) {
-      client.observer().note("going on with " + owner.name + " behind record " +
-                             std::to_string(unproven->size()) + ", where a pull broke off");
+      client.observer().note("going on with " + owner.name + " after record " +
+                             std::to_string(unproven->size()) + ", where a pull was interrupted");
     }
     audit::Pull pull(owner, ledger_copy.mark().held, std::move(unproven));
     PulledNode report{owner.name};

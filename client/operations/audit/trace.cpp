@@ -113,7 +113,7 @@ CommandResult<ArtifactHistory> look_up(const Client& client,
           {read, persons_of(verdict, texts), reason_of(verdict, texts), identity});
       if (const Status added = add_order(client, traced, verdict, texts, history.order); !added) {
         client.observer().warn("WARNING: the ACME evidence in the ledger of " + read.node +
-                               " does not hold: " + printable(added.error().message));
+                               " is not valid: " + printable(added.error().message));
       }
     }));
   }
@@ -153,7 +153,7 @@ CommandResult<TraceConclusion> conclude(const Client& client, const Traced& trac
     return candidate.root_id() == traced.root_id;
   });
   if (root == roots.end()) {
-    return TraceConclusion{"the root is not pinned here, so nobody can say whose key it is", false};
+    return TraceConclusion{"the root is not pinned here, so its key can't be identified", false};
   }
   const std::vector<audit::EpochCount> counts = count_signers(traced, history, roots);
   if (counts.empty() && !history.signers.empty()) {
@@ -172,7 +172,7 @@ CommandResult<TraceConclusion> conclude(const Client& client, const Traced& trac
   const std::string otherwise =
       client.is_imported(root->root)
           ? "it was made by whoever held the key before, or by another quorum"
-          : "a node signed without writing it down";
+          : "a node signed without recording it";
   return TraceConclusion{"NOT ACCOUNTED FOR: " + count +
                              "; pull the others' ledgers, and if they don't know it either, " +
                              otherwise,
@@ -184,14 +184,15 @@ constexpr std::size_t traced_file_limit = 2 * statement::largest_crl;  // in PEM
 CommandResult<ledger::Hash> root_of(const ssh::PublicKey& key) {
   if (const auto point = key.ed25519_point()) return *point;
   return usage("it is signed by a " + std::string(ssh::type_name(key.kind())) +
-               " key, and a root's is ssh-ed25519");
+               " key, but a root's key is ssh-ed25519");
 }
 
 CommandResult<Traced> trace_certificate(std::string_view text, const Path& file) {
   const Result<ssh::ParsedCertificate> parsed = ssh::read_certificate(text);
   if (!parsed) {
     return usage(display(file) +
-                 " is not a certificate, signature or request of ours: " + parsed.error().message);
+                 " is not a certificate, signature or request that Quorate recognises: " +
+                 parsed.error().message);
   }
   QUORATE_TRY(const ledger::Hash root, root_of(parsed->ca));
   QUORATE_TRY(const Bytes signed_bytes,
@@ -256,7 +257,7 @@ CommandResult<Traced> trace_cosign(std::string_view text, const Path& file,
                                    const std::optional<Path>& of) {
   const Result<attestation::CosignSignature> cosign = attestation::read_cosign_signature(text);
   if (!cosign)
-    return usage(display(file) + " is not one signature of cosign: " + cosign.error().message,
+    return usage(display(file) + " is not a single cosign signature: " + cosign.error().message,
                  "`cosign download signature` prints one on each line: trace each line by itself");
   Traced traced{};
   traced.unattributed.emplace().push_back({cosign_message(cosign->body), cosign->signature});

@@ -354,7 +354,7 @@ class Verifying {
         audit::Kind::split,
         {ledger_copy.node()},
         ledger_copy.node() + " signed a ledger of " + std::to_string(tree.size) +
-            " records that is not a beginning of the one that was pulled",
+            " records that is not a prefix of the one that was pulled",
         {},
         {std::move(proof), {"checkpoint pulled", ledger_copy.mark().held.note}}};
     otherwise.subject = otherwise.proofs.front().name + " " + to_hex(tree.root);

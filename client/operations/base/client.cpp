@@ -70,7 +70,7 @@ CommandError no_root_for(const std::string& purpose,
                          const std::vector<rpc::NodeDescription>& answers) {
   CommandError out =
       usage(
-          "the nodes have no root of the purpose " + purpose,
+          "the nodes have no root with the purpose " + purpose,
           "`quorate root list` shows all roots; an operator adds one with `quorate setup tls` or "
           "`quorate root create`, and with local files `quorate setup roots` makes the usual ones")
           .value();
@@ -79,8 +79,9 @@ CommandError no_root_for(const std::string& purpose,
   }
   if (out.nodes.empty()) return out;
   CommandError silent =
-      command_error(Error{Code::too_few_nodes,
-                          "the nodes that answer vouch for no root of the purpose " + purpose})
+      command_error(
+          Error{Code::too_few_nodes,
+                "the nodes that answer do not confirm any root with the purpose " + purpose})
           .value();
   silent.nodes = std::move(out.nodes);
   return silent;
@@ -195,7 +196,7 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
       command_error(std::move(record).error(), "`quorate root list` shows all roots").value();
   if (missing.code == quorate::name(Code::too_few_nodes)) {
     missing.next =
-        "most nodes of the roster must describe a root before this home uses it. Start those that "
+        "most nodes in the roster must confirm a root before this home uses it. Start those that "
         "are down; if nodes were replaced, get a new roster.toml from an administrator";
   }
   if (missing.code == quorate::name(Code::too_few_nodes))
@@ -285,9 +286,10 @@ CommandResult<std::string> Client::default_root(std::string_view purpose) {
   if (names.size() == 1) return names.front();
   if (names.empty()) QUORATE_CHECK(check_roster_has(fits, answers));
   if (names.empty()) return Unexpected(no_root_for(std::string(purpose), answers));
-  return usage("several roots could sign this: " + joined(names),
-               "name one with --root" +
-                   (key.empty() ? "" : ", or for good with `quorate defaults " + key + "=NAME`"));
+  return usage(
+      "several roots could sign this: " + joined(names),
+      "name one with --root" +
+          (key.empty() ? "" : ", or set a default with `quorate defaults " + key + "=NAME`"));
 }
 
 void Client::note_details(const std::vector<rpc::NodeDescription>& answers) {

@@ -67,7 +67,7 @@ class QuietObserver final : public Observer {
   void explain(const CommandError& /*error*/) const override {}
   CommandResult<Done> confirm(const Question& question) const override {
     if (question.is_answered) return Done{};
-    return usage("nobody can be asked to " + question.act + " this");
+    return usage("can't prompt for confirmation to " + question.act + " this");
   }
 };
 

@@ -151,7 +151,7 @@ std::optional<NodeOutcome> hidden_roots_reason(const rpc::NodeDescription& answe
   if (node.is_retired ||
       (description && !(description->details && description->details->caller.is_guest())))
     return std::nullopt;
-  const Error error = description ? Error{Code::not_pinned, "it takes this computer for a guest"}
+  const Error error = description ? Error{Code::not_pinned, "it treats this computer as a guest"}
                                   : description.error();
   return NodeOutcome{node.name, std::string(name(error.code)), error.message};
 }

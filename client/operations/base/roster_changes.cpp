@@ -87,9 +87,9 @@ class RosterEdit {
     const bool is_same = old->name == node.name && old->operator_name == node.operator_name &&
                          old->cosigner == node.cosigner;
     if (!is_same && clash == Clash::refuse) {
-      return usage(
-          file + " gives " + old->name + " another name, operator or cosigner than the roster does",
-          "if the file is right, use `quorate roster add --replace`");
+      return usage(file + " gives " + old->name +
+                       " a different name, operator or cosigner than the roster does",
+                   "if the file is right, use `quorate roster add --replace`");
     }
     const What kind = old->address == node.address ? What::unchanged : What::moved;
     changes_.push_back({is_same ? kind : What::replaced, node});
@@ -195,7 +195,7 @@ CommandResult<RosterEdit> edit_for(const home::Home& home, const RosterAddition&
     if (quorum.empty()) quorum = entries.quorum;
   }
   if (!encoding::is_name(quorum)) {
-    return usage("a new roster needs the name of its quorum: 1 to 63 of a-z, 0-9 and -",
+    return usage("a new roster needs the name of its quorum: 1 to 63 characters of a-z, 0-9 and -",
                  "give the nodes' cards (`quorate-node card DIR`), or use `quorate roster add "
                  "--quorum NAME`");
   }
@@ -237,7 +237,7 @@ CommandResult<NodeEntries> read_node_entries(const Path& file) {
   // Before the cards, since a roster may have had cards appended to it.
   if (top && (top->has("version") || top->has("quorum"))) {
     if (file.extension() == ".card")
-      return usage(display_name + " is a roster, and no node's card",
+      return usage(display_name + " is a roster, not a node's card",
                    "ask for the node's card again");
     QUORATE_TRY(home::Roster whole, home::parse_roster(toml, display_name));
     return NodeEntries{display_name, std::move(whole.quorum), std::move(whole.nodes), {}, true};

@@ -57,7 +57,7 @@ CommandResult<std::optional<ceremony::EpochRecord>> agreed_successor(
     QUORATE_TRY(newest, client.newest_root(next->by, answers));
     if (newest->root_id() != next->id || newest->purpose != root.purpose) {
       return command_error(
-          Error{Code::not_pinned, "the root " + next->by + " has another key or purpose than " +
+          Error{Code::not_pinned, "the root " + next->by + " has a different key or purpose than " +
                                       "the successor of " + root.root + " must have"},
           advice);
     }

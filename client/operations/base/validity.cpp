@@ -18,8 +18,8 @@ constexpr std::uint64_t max_period_s = 100ULL * 366 * 24 * 60 * 60;
 
 Unexpected<Error> not_understood(std::string_view text) {
   return fail(Code::usage, "\"" + printable(text) +
-                               "\" is not a validity: write +8h, +1d, +30m, or FROM:TO with times "
-                               "like -5m and 202612312359Z");
+                               "\" is not a validity period: write +8h, +1d, +30m, or FROM:TO with "
+                               "times like -5m and 202612312359Z");
 }
 
 std::uint64_t number_at(std::string_view digits, std::size_t from, std::size_t count) {
@@ -59,7 +59,7 @@ Result<std::uint64_t> parse_date(std::string_view text) {
   const std::uint64_t minute = digits.size() > 8 ? number_at(digits, 10, 2) : 0;
   const std::uint64_t second = digits.size() > 12 ? number_at(digits, 12, 2) : 0;
   if (!day.ok() || int(day.year()) < 1970 || hour > 23 || minute > 59 || second > 59) {
-    return fail(Code::usage, "there is no time \"" + std::string(text) + "\"");
+    return fail(Code::usage, "invalid time \"" + std::string(text) + "\"");
   }
   const std::uint64_t second_of_day = (hour * 60 + minute) * 60 + second;
   if (!is_utc) return local_time(day, second_of_day);
@@ -158,7 +158,7 @@ Result<std::uint64_t> parse_days(std::string_view text, std::uint64_t max_days) 
       !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
   if (is_number && text.size() >= date_digits && text.starts_with("20") &&
       parse_date(input + "Z")) {
-    return fail(Code::usage, "\"" + input + "\" could be a day or a number of seconds: write " +
+    return fail(Code::usage, "\"" + input + "\" could be a date or a number of seconds: write " +
                                  input + "Z, or " + input + "s");
   }
   QUORATE_TRY(const std::uint64_t period, parse_period(text));

@@ -215,7 +215,7 @@ class Parser {
       if (!is_same(name, known.name)) continue;
       if (value.empty() != known.example.empty() || (value.empty() && argument.ends_with('='))) {
         return fail(Code::usage, known.example.empty()
-                                     ? "-O " + std::string(known.name) + " has no value"
+                                     ? "-O " + std::string(known.name) + " takes no value"
                                      : "-O " + std::string(known.name) + " needs a value: -O " +
                                            std::string(known.name) + "=" +
                                            std::string(known.example));
@@ -240,11 +240,11 @@ class Parser {
                           const std::string& value, bool is_known) {
     if (!is_known) {
       return fail(Code::usage, "\"" + printable(name) +
-                                   "\" is no option's name: those that are not OpenSSH's own end "
-                                   "with a domain, as in login@github.com");
+                                   "\" is not a valid option name: names that are not OpenSSH's "
+                                   "own must end with a domain, as in login@github.com");
     }
     if (!value.empty() && !ssh::is_option_of_others(name)) {
-      return fail(Code::usage, name + " has no value: write it without `=`");
+      return fail(Code::usage, name + " takes no value: write it without `=`");
     }
     if (value.empty() && argument.ends_with('=')) {
       return fail(Code::usage, "the value of " + name + " is empty: write it without `=`");
@@ -257,7 +257,7 @@ class Parser {
                     const std::string& value) {
     const auto [it, is_new] = options.emplace(name, value);
     if (is_new || it->second == value) return Done{};
-    return fail(Code::usage, "-O " + name + " is there twice" +
+    return fail(Code::usage, "-O " + name + " is given twice" +
                                  (name == "source-address" ? ": write one list, with commas" : ""));
   }
 

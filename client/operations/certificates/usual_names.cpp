@@ -22,7 +22,7 @@ CommandResult<std::vector<std::string>> default_principals(const home::Defaults&
   if (!defaults.principals.empty()) return defaults.principals;
   if (!defaults.name.empty()) return std::vector{defaults.name};
   return usage("the certificate needs -n: the names to log in as",
-               "give -n NAME, or keep it for later with `quorate defaults principals=NAME`");
+               "give -n NAME, or set a default with `quorate defaults principals=NAME`");
 }
 
 std::optional<std::string> host_in_scope(const std::string& name, const x509::Scope& scope) {
@@ -42,8 +42,8 @@ CommandResult<std::vector<std::string>> usual_host_names(Client& client,
     if (const auto host = scope ? host_in_scope(defaults.name, *scope) : std::nullopt)
       return std::vector{*host};
   }
-  return usage("the certificate names nobody, and this server's full name is not known",
-               "give -n web.corp.example, or keep it for later with `quorate defaults "
+  return usage("no host name was given, and this server's full name is not known",
+               "give -n web.corp.example, or set a default with `quorate defaults "
                "host_principals=web.corp.example`");
 }
 

@@ -44,11 +44,10 @@ CommandError forbidden_by_constraints(const Error& error, const statement::State
     if (covers(scope, name)) within.push_back(x509::text(name));
   }
   if (within.size() == leaf->names.size()) return reason;
-  reason.next = within.empty()
-                    ? "--name gives a server's full name; a person has --common-name and "
-                      "--usage client"
-                    : "--name " + shell_argument(joined(within, ",")) +
-                          " asks for the other names alone, whatever a CSR says";
+  reason.next = within.empty() ? "give a server's full name with --name; for a person, use "
+                                 "--common-name and --usage client"
+                               : "--name " + shell_argument(joined(within, ",")) +
+                                     " asks for only the other names, whatever a CSR says";
   return reason;
 }
 
@@ -81,7 +80,7 @@ CommandResult<statement::Statement> x509_statement(Client& client,
       !applicant.has_exact_subject && left_out.find('=') != std::string::npos;
   if (!left_out.empty())
     client.observer().warn(
-        "not taken over: " + left_out +
+        "not carried over: " + left_out +
         (is_of_subject ? "; --keep-subject asks for the CSR's whole subject" : ""));
   return fit_to_chain(client, record, std::move(statement));
 }
@@ -192,7 +191,8 @@ CommandResult<SigningResult> issue_pkcs12(Client& client, const X509Params& para
                    });
   if (!waits_for_approval(result)) return result;
   QUORATE_CHECK(home::write_file(key_path, key.pem.expose_text(), 0600, home::Existing::refuse));
-  client.observer().warn("its new key waits in " + display(key_path) + ", without a passphrase");
+  client.observer().warn("its new key is stored in " + display(key_path) +
+                         ", without a passphrase");
   result.error().next += " with " + pkcs12_command(target, key_path.string());
   return result;
 }
@@ -219,9 +219,8 @@ std::string narrower_request_hint(const CommandError& error, const x509::Leaf& l
   }
   if (others.size() == leaf.names.size()) return "";
   if (!others.empty())
-    return "--name " + shell_argument(joined(others, ",")) + " asks for the other names alone";
-  return "--name gives other names than a CSR has, and --usage client asks for a client's "
-         "certificate";
+    return "--name " + shell_argument(joined(others, ",")) + " asks for only the other names";
+  return "--name overrides the names in a CSR, and --usage client asks for a client's certificate";
 }
 
 }  // namespace
@@ -261,8 +260,8 @@ CommandResult<SigningResult> issue_x509(Client& client, const X509Params& params
   CommandResult<SigningResult> result = call(requested);
   if (const auto less = !result && may_ask_again ? without_common_name(requested, result.error())
                                                  : std::nullopt) {
-    client.observer().warn("not taken over: CN=" + holder_of(requested)->common_name() +
-                           ", which the profile does not allow a client; asking without it");
+    client.observer().warn("not carried over: CN=" + holder_of(requested)->common_name() +
+                           ", which the profile does not allow for a client; retrying without it");
     QUORATE_TRY(const statement::Statement again,
                 statement_for(record, request, statement::kind_for(*less), *less));
     result = call(again);
@@ -292,11 +291,11 @@ CommandResult<X509Format> x509_format_of(const Path& target) {
   if (is({".p7b", ".p7c", ".pkcs7", ".spc"})) return X509Format::pkcs7;
   if (is({".p12", ".pfx", ".pkcs12"})) return X509Format::pkcs12;
   if (is({".jks", ".jceks", ".keystore", ".truststore", ".bks", ".bcfks", ".kdb"}))
-    return usage(display(target) + " is named like a key store of a format that is not written",
+    return usage(display(target) + " has the extension of an unsupported key store format",
                  "name it NAME.p12, which Java reads as a key store; `keytool -importkeystore` "
                  "converts that");
   if (is({".key", ".p8", ".pk8", ".pvk", ".ppk", ".csr", ".p10", ".crl", ".p7s", ".p7m", ".sst"}))
-    return usage(display(target) + " is named like something other than a certificate",
+    return usage(display(target) + " has the extension of something other than a certificate",
                  "name it NAME.pem, .crt, .cer, .der, .p7b or .p12");
   return X509Format::pem;
 }
@@ -304,7 +303,7 @@ CommandResult<X509Format> x509_format_of(const Path& target) {
 CommandResult<X509Format> x509_format_without_key(const Path& target) {
   QUORATE_TRY(const X509Format format, x509_format_of(target));
   if (format != X509Format::pkcs12) return format;
-  return usage(display(target) + " would hold the private key, which no CSR or request has",
+  return usage(display(target) + " needs the private key, which a CSR or request does not contain",
                "use " + pkcs12_command(target, "KEY") + " where the key is");
 }
 
@@ -321,7 +320,7 @@ CommandResult<Signed> write_x509(Client& client, Signed result, Overwrite overwr
                 chain_behind(client, result.record, result.signature));
     if (!behind.empty())
       client.observer().warn(display(result.target) +
-                             " is DER, which has no room for the chain: `quorate root show " +
+                             " is DER, which can't include the chain: `quorate root show " +
                              result.record.root + " --format x509-chain` writes that");
   }
   QUORATE_CHECK(write_public_file(text_of(content), result.target, overwrite));

@@ -45,8 +45,8 @@ ChainAnswers request_chain(const Client& client, rpc::ConnectedNodes& connected,
     auto verified = x509::verify_chain(holding->envelope->payload, record.public_key(),
                                        now_s() + statement::clock_skew_s);
     if (!verified) {
-      client.observer().warn("what " + targets[i].name + " gives is no chain of " + record.root +
-                             ": " + verified.error().message);
+      client.observer().warn("the response from " + targets[i].name + " is not a valid chain for " +
+                             record.root + ": " + verified.error().message);
     } else if (!out.newest || replaces(*verified, *out.newest)) {
       out.newest = *std::move(verified);
     }
@@ -101,7 +101,7 @@ CommandResult<Done> check_chain_is_valid(const x509::Chain& chain) {
     QUORATE_TRY(const x509::Certificate certificate, x509::read_certificate(der));
     const std::string which = "the certificate of " + x509::subject_text(certificate.subject);
     if (now >= certificate.validity.valid_before)
-      return usage(which + " ended on " + statement::utc(certificate.validity.valid_before),
+      return usage(which + " expired on " + statement::utc(certificate.validity.valid_before),
                    "give the one that is valid now");
     if (certificate.validity.valid_after > now + statement::clock_skew_s)
       return usage(
@@ -114,23 +114,22 @@ CommandResult<Done> check_chain_is_valid(const x509::Chain& chain) {
 void warn_of_parent_trust(const Client& client, const x509::Issuer& issuer) {
   if (issuer.terms.issuing != x509::Issuing::mutual_tls) return;
   client.observer().warn(
-      "warning: under a parent, this root's issuing CAs can name any client to every server that "
-      "trusts the parent");
+      "warning: under a parent CA, this root's issuing CAs can name any client to every server "
+      "that trusts the parent");
 }
 
 void warn_of_chain(Client& client, const ceremony::EpochRecord& record, const x509::Chain& chain) {
   if (x509::intermediates(chain).empty()) return;
   const auto top = x509::read_certificate(chain.certificates.back());
   if (top && !x509::is_self_signed(chain.certificates.back()))
-    client.observer().warn("warning: the chain lacks the certificate of " +
-                           x509::subject_text(top->issuer) +
-                           ", so its end and its constraints are not watched: give it too, with "
-                           "`quorate root chain " +
-                           record.root + " FILE...`");
+    client.observer().warn(
+        "warning: the chain lacks the certificate of " + x509::subject_text(top->issuer) +
+        ", so its expiry and constraints are not checked: include it with `quorate root chain " +
+        record.root + " FILE...`");
   const std::uint64_t own_s = self_signed_end(fetch_x509_root(client, record, chain_wait(client)));
   if (own_s == 0 || own_s >= x509::common_validity(chain).valid_before) return;
-  client.observer().warn("only if a server trusts " + record.root +
-                         " by its self-signed certificate: that one ends on " +
+  client.observer().warn("in case a server trusts " + record.root +
+                         " by its self-signed certificate: that one expires on " +
                          statement::utc(own_s) + ", and `quorate root certify " + record.root +
                          " -V +10y` renews it");
 }
@@ -174,8 +173,8 @@ CommandResult<statement::Statement> fit_to_chain(Client& client,
       return Unexpected(
           CommandError{Exit::usage, std::string(name(fits.error().code)),
                        "verifiers would refuse this certificate: " + fits.error().message,
-                       "ask for less, or for another chain; `quorate root show " + record.root +
-                           " --format x509-chain` writes the present one"});
+                       "narrow the request, or ask for another chain; `quorate root show " +
+                           record.root + " --format x509-chain` writes the current one"});
   } else if (end_s > own_s) {
     if (responses.all == 0) return statement;
     const auto own = fetch_x509_root(client, record, chain_wait(client));
@@ -188,7 +187,7 @@ CommandResult<statement::Statement> fit_to_chain(Client& client,
   const std::string subject = "the root's " + std::string(x509::text(ending.of));
   const std::string advice = x509::how_to_renew(ending.of, record.root);
   const std::string day = statement::utc(ending.until_s);
-  if (ending.until_s <= now_s()) return usage(subject + " ended on " + day, advice);
+  if (ending.until_s <= now_s()) return usage(subject + " expired on " + day, advice);
   if (ending.until_s <= validity_of(statement)->valid_after)
     return usage(subject + " ends before this certificate begins, on " + day, advice);
   client.observer().warn("warning: " + subject + " ends first, on " + day +
@@ -213,7 +212,8 @@ void remember_lifetime(const Observer& observer, const Path& file, const x509::V
   const std::string text = std::to_string(granted.valid_before) + " " +
                            std::to_string(wanted.valid_before - wanted.valid_after) + "\n";
   if (const Status stored = home::write_file(note, text, 0644, home::Existing::replace); !stored)
-    observer.warn("its renewals will be as short, unless they have -V: " + stored.error().message);
+    observer.warn("its renewals will have the same shortened lifetime, unless you pass -V: " +
+                  stored.error().message);
 }
 
 x509::Validity wanted_validity(const Path& file, const x509::Validity& granted) {
@@ -244,7 +244,8 @@ CommandResult<std::vector<Bytes>> chain_behind(Client& client, const ceremony::E
               x509::read_certificate(
                   x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes)));
   if (certificate.validity.valid_before > common_validity(responses.newest->chain).valid_before)
-    return usage("the root's chain has changed, and ends before this certificate", "ask again");
+    return usage("the root's chain has changed, and ends before this certificate",
+                 "make the request again");
   return x509::intermediates(responses.newest->chain);
 }
 
@@ -330,7 +331,7 @@ CommandResult<PublishedChain> publish_x509_chain(Client& client,
               fetch_x509_chain(client, record, client.options().timeout()));
   if (stored_chain && replaces(*stored_chain, signed_chain))
     return usage("another chain was set for " + record.root + " since this request was made",
-                 "run `quorate root chain` anew, if this one is to replace it");
+                 "run `quorate root chain` again to replace it with this one");
   QUORATE_CHECK(publish_certificate(client, record, x509::chain_type, encode(signed_chain)));
   warn_of_chain(client, record, signed_chain.chain);
   return PublishedChain{record, signed_chain.chain};

@@ -63,7 +63,7 @@ CommandResult<ceremony::EpochRecord> root_that_signed(Client& client, const Inst
   }
   return usage(display(old.file) + " is signed by " + x509::subject_text(old.certificate.issuer) +
                    ", which is " +
-                   (wanted.empty() ? "no root that is known here" : "not the root " + wanted),
+                   (wanted.empty() ? "not a root that is known here" : "not the root " + wanted),
                "`quorate status` shows the roots; --name or --csr asks for a first certificate");
 }
 
@@ -145,9 +145,9 @@ CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& 
       return command_error({Code::revoked, display(old.file) + " is revoked, and is not renewed"},
                            "ask for a new one, with a new key");
     if (answered < issuer.members.threshold)
-      return command_error(
-          {Code::too_few_nodes, "too few nodes say whether " + display(old.file) + " is revoked"},
-          "`quorate status` shows them");
+      return command_error({Code::too_few_nodes, "too few nodes answered to tell whether " +
+                                                     display(old.file) + " is revoked"},
+                           "`quorate status` shows them");
   }
   // An entry lasts 3,650 days at most, so that of a leaf of ten years may end with the leaf.
   const x509::Validity& validity = old.certificate.validity;
@@ -158,7 +158,7 @@ CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& 
   return command_error(
       {Code::expired,
        display(old.file) +
-           " ended too long ago: the revocation list does not show whether it was revoked"},
+           " expired too long ago: the revocation list does not show whether it was revoked"},
       "ask for a new one, with --name or --csr");
 }
 
@@ -193,7 +193,7 @@ CommandResult<Done> replace_certificate(Client& client, Installed old, const Sig
   QUORATE_TRY(const std::string content, x509::with_successor(old, der, behind, root));
   if (old.is_der && !behind.empty()) {
     client.observer().warn(display(old.file) +
-                           " is DER, which has no room for the chain: `quorate root show " +
+                           " is DER, which can't include the chain: `quorate root show " +
                            result.record.root + " --format x509-chain` writes that");
   }
   QUORATE_TRY(const Path staged, stage_beside(old.file, content));
@@ -213,7 +213,7 @@ CommandResult<Done> run_then(const std::string& command, const Path& file) {
     const std::string how =
         WIFEXITED(ended) ? "ended with " + std::to_string(WEXITSTATUS(ended)) : "did not finish";
     return command_error(
-        {Code::tool_failed, display(file) + " is renewed, but the command of --then " + how},
+        {Code::tool_failed, display(file) + " is renewed, but the --then command " + how},
         "fix the command; each run tries it again until it succeeds");
   }
   if (::unlink(then_marker(file).c_str()) != 0 && errno != ENOENT)
@@ -229,7 +229,7 @@ CommandResult<std::uint64_t> renewal_time(const Observer& observer, const x509::
   QUORATE_TRY(const std::uint64_t ahead_s, parse_days(before, 366));
   if (ahead_s + statement::max_backdating_s >= lifetime_s)
     observer.warn("warning: --before " + before +
-                  " covers this certificate's whole life, so every run renews it");
+                  " covers this certificate's whole lifetime, so every run renews it");
   return validity.valid_before - std::min(ahead_s, lifetime_s);
 }
 
@@ -254,7 +254,8 @@ bool has_outdated_chain(Client& client, const Installed& old) {
   }
   client.observer().warn(
       "warning: the chain in " + display(old.file) + " ends first, on " + statement::utc(end_s) +
-      ", and " + (stored_chain ? "the root has no longer one yet" : stored_chain.error().what));
+      ", and " +
+      (stored_chain ? "the root has no chain that lasts longer yet" : stored_chain.error().what));
   return false;
 }
 
@@ -292,7 +293,7 @@ CommandResult<x509::Successor> whole_successor(const Observer& observer, const I
     if (std::ranges::count(next->left_out, field) == 0)
       observer.warn("there is no " + shell_argument(printable(field)) + " to drop");
   }
-  if (!next->left_out.empty()) observer.warn("not taken over: " + joined(next->left_out));
+  if (!next->left_out.empty()) observer.warn("not carried over: " + joined(next->left_out));
   return *std::move(next);
 }
 
@@ -371,7 +372,7 @@ CommandResult<SigningResult> request_successor(Client& client, const RenewingRoo
   // A certificate of the old root is better than one that expires.
   client.observer().explain(moved.error());
   client.observer().warn("warning: " + roots.next->root + " can't sign, so " + roots.signer.root +
-                         " is asked");
+                         " is tried instead");
   return renew_under(client, roots.signer, params, old, changes);
 }
 

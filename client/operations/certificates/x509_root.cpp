@@ -77,7 +77,7 @@ x509::Ending compare_with_real_end(Client& client, const ceremony::EpochRecord& 
 std::string after_certifying(const CertifiedX509Root& root) {
   const std::string& root_name = root.record.root;
   if (root.real.of == x509::Ending::Of::own)
-    return "next: give clients what `quorate root show " + root_name + " --format x509` writes";
+    return "next: give clients the output of `quorate root show " + root_name + " --format x509`";
   if (root.real.of == x509::Ending::Of::not_kept)
     return "next: clients keep the certificate that they trust; give the CA's to the nodes with "
            "`quorate root chain " +
@@ -91,7 +91,7 @@ std::string after_certifying(const CertifiedX509Root& root) {
 CommandResult<x509::Issuer> x509_issuer(const ceremony::EpochRecord& record) {
   if (record.purpose != x509::root_purpose)
     return usage("the root " + record.root + " has the purpose " + record.purpose +
-                     ", and X.509 needs one of the purpose x509-ca",
+                     ", but X.509 needs the purpose x509-ca",
                  "`quorate root list` shows the roots and their purposes");
   if (record.terms.empty())
     return usage(
@@ -117,8 +117,8 @@ CommandResult<StoredCertificate> fetch_x509_root(Client& client,
     if (!holding || !holding->envelope) continue;
     const auto stored = x509::verify_root_certificate(holding->envelope->payload, issuer);
     if (!stored) {
-      client.observer().warn("what " + node.name + " gives is no certificate of " + record.root +
-                             ": " + stored.error().message);
+      client.observer().warn("the response from " + node.name + " is not a valid certificate for " +
+                             record.root + ": " + stored.error().message);
     } else if (stored->validity.valid_before > best.validity.valid_before) {
       best = {holding->envelope->payload, stored->validity};
     }
@@ -141,8 +141,8 @@ CommandResult<X509RootResult> certify_x509_root(Client& client, const ceremony::
     QUORATE_TRY(body.validity, x509_validity(params.validity, now));
   }
   if (body.validity.valid_before <= now)
-    return usage("the times that " + record.root + " was made with are over",
-                 "-V +10y gives new ones");
+    return usage("the validity period that " + record.root + " was created with has ended",
+                 "set a new one, as in -V +10y");
   // It would replace the certificate that is valid today.
   if (body.validity.valid_after > now + statement::clock_skew_s && !params.output)
     return usage("a published certificate must be valid from now on",
@@ -189,7 +189,7 @@ CommandResult<Done> check_all_shares_signed(const CertifiedX509Root& root) {
   const std::string& root_name = root.record.root;
   return Unexpected(CommandError{
       are_away ? Exit::too_few : Exit::refused, "shares_not_signed",
-      "the root " + root_name + " has its certificate, but not every share was seen to sign",
+      "the root " + root_name + " has its certificate, but not every share was confirmed to work",
       "when that is fixed, `quorate root certify " + root_name + "` tries again",
       root.shares_not_signed});
 }
@@ -217,7 +217,7 @@ CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRec
       ++accepted_count;
     } else {
       client.observer().warn(node.name +
-                             " did not take the certificate: " + newest.error().message);
+                             " did not accept the certificate: " + newest.error().message);
     }
   }
   // Whoever fetches it is content with a threshold of answers, so one of any threshold must have
@@ -226,7 +226,7 @@ CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRec
   const std::size_t needed = std::max(threshold, record.members.members.size() - threshold + 1);
   if (accepted_count >= needed) return Done{};
   return command_error(
-      {Code::too_few_nodes, "too few members took the certificate of " + record.root + ": " +
+      {Code::too_few_nodes, "too few members accepted the certificate of " + record.root + ": " +
                                 std::to_string(accepted_count) + " of the " +
                                 std::to_string(needed) + " that are needed"},
       "run the command again when more answer, or write the certificate to a file with -o FILE");

@@ -36,8 +36,8 @@ CommandError too_few_apply(const std::string& title, const std::string& retry,
         out.nodes.push_back({member, std::string(name(reason.code)), printable(reason.message)});
       if (reason.code == Code::field_not_allowed)
         out.next =
-            "if local files hide it, their operators run `quorate-node follow DIR --tidy`; then "
-            "run " +
+            "if local files override it, have their operators run `quorate-node follow DIR "
+            "--tidy`; then run " +
             retry;
     }
   }
@@ -65,9 +65,9 @@ CommandResult<std::unique_ptr<ChangeSession>> ChangeSession::open(Client& client
   if (!client.followed_root()) QUORATE_CHECK(client.survey(connected, &answers));
   const std::optional<ceremony::EpochRecord> root = client.followed_root();
   if (!root) {
-    CommandError silent = command_error({Code::too_few_nodes,
-                                         "too few nodes answer that share their people and policy"})
-                              .value();
+    CommandError silent =
+        command_error({Code::too_few_nodes, "too few nodes with shared people and policy answered"})
+            .value();
     for (const rpc::NodeDescription& answer : answers) {
       if (const auto reason = hidden_roots_reason(answer)) silent.nodes.push_back(*reason);
     }
@@ -90,7 +90,7 @@ CommandResult<Done> ChangeSession::check_enough_follow() const {
   if (std::ranges::count_if(exchange_.followers(), is_member) >= root_.members.threshold)
     return Done{};
   CommandError out =
-      command_error({Code::too_few_nodes, "too few nodes show the shared people and policy"})
+      command_error({Code::too_few_nodes, "too few nodes returned the shared people and policy"})
           .value();
   for (const auto& [node, reason] : exchange_.problems()) {
     out.nodes.push_back({node_name(client_.roster(), node), std::string(name(reason.code)),
@@ -150,7 +150,7 @@ ChangeResult ChangeSession::judged(ChangeResult result) const {
     const std::string count =
         outcome.lacking == operators.size() ? "" : std::to_string(outcome.lacking) + " of ";
     result.failure = rejection("pending", title + " waits for " + count + joined(operators),
-                               "they run `quorate approve " + id + "`")
+                               "have them run `quorate approve " + id + "`")
                          .value();
   } else if (!outcome.is_in_force()) {
     // `approve --all` offers no change that is signed.
@@ -258,7 +258,7 @@ CommandResult<ChangeResults> ChangeSession::propose(changes::Entries drafts,
     if (awaited.contains(draft.name) && drafts.size() == 1)
       client_.observer().note("The change " + awaited.at(draft.name) + " of " +
                               changes::display_name(draft.name) +
-                              " still waits. Whichever is approved first ends the other.");
+                              " is still pending. Whichever is approved first cancels the other.");
     if (is_unchanged(draft, heads.of(draft.name)) && !awaited.contains(draft.name)) {
       unchanged.push_back(draft.name);
     } else {
@@ -314,7 +314,7 @@ CommandResult<ChangeResult> ChangeSession::approve(const Proposal& proposal,
                             signing::short_id(proposal.summary.id) + ": " +
                             utf8::printable(refusal.reason));
   if (own_nodes(client_, own).empty())
-    client_.observer().warn("your own node does not answer, and only it counts your approval");
+    client_.observer().warn("your own node does not answer, and your approval counts only there");
   if (own.blob() == change.proposer ||
       exchange_.known().find(changes::change_id(change.payload)) != nullptr)
     return complete(loaded);

@@ -102,7 +102,7 @@ CommandResult<Done> claim_name(ClientOptions options, const Token& token, const 
       out = {Exit::refused, "refused",
              "the nodes have no open invitation of " + name + " for this token",
              "--name gives this server's name. `quorate people " + name +
-                 "` shows an operator whether the invitation is approved, has ended, or was "
+                 "` shows an operator whether the invitation is approved, has expired, or was "
                  "claimed by ANOTHER machine",
              out.nodes};
     }
@@ -224,7 +224,7 @@ CommandResult<Done> check_server(const ServerFiles& files, const EnrollParams& p
   if (params.leaves_sshd) return Done{};
   if (home::read_file(files.sshd, settings::file_limit).value_or(files.sshd_lines()) !=
       files.sshd_lines())
-    return usage(files.sshd.string() + " exists, and has other lines",
+    return usage(files.sshd.string() + " already exists with different content",
                  "move it away, or add --no-sshd");
   return params.prefix ? Done{} : check_sshd(files, true);
 }

@@ -109,8 +109,8 @@ CommandResult<std::string> format_additions(Client& client, const WaitingRequest
   return "a revocation list until " + statement::utc(list.next_update) +
          (text.empty() ? ", which adds nothing.\n"
                        : ", which adds:\n" + text +
-                             "You can't undo this, and an entry may outlast its end. `quorate "
-                             "certs` says whose a certificate is.\n");
+                             "You can't undo this, and an entry may stay listed after it expires. "
+                             "`quorate certs` shows who owns a certificate.\n");
 }
 
 // A node that did not help to sign a bundle still lists its request as waiting.
@@ -126,7 +126,7 @@ CommandResult<Done> check_bundle_is_new(Client& client, const std::string& id,
   // void.
   if (bundle.version < stored_trust.chain()->links().front().contents.version)
     return rejection("already_signed",
-                     "a later bundle than that of the request " + id + " is published",
+                     "a newer bundle than the one in the request " + id + " is published",
                      "`quorate trust show` shows the newest");
   for (const auto& link : stored_trust.chain()->links()) {
     if (link.envelope.payload == payload)
@@ -203,10 +203,10 @@ CommandResult<Done> accept_at_own_nodes(
   options.nodes.clear();
   for (const home::Node& node : own_nodes(client, key)) options.nodes.push_back(node.name);
   if (options.nodes.empty())
-    return command_error({Code::too_few_nodes,
-                          "no node that answers has you as its operator, so your approval counts "
-                          "for no change or ceremony"},
-                         "start your node, or leave this to the other operators");
+    return command_error(
+        {Code::too_few_nodes,
+         "no node that answers has you as its operator, so you can't approve a change or ceremony"},
+        "start your node, or leave this to the other operators");
   QUORATE_TRY(Client of_own, Client::open(options, client.observer()));
   QUORATE_TRY(const Path file, client.home().approver_key(params.key));
   QUORATE_TRY(const std::vector<OperatorResult> results,
@@ -234,7 +234,7 @@ CommandResult<Approval> approve_jointly(Client& client, const WaitingRequest& wa
     QUORATE_TRY(const std::string additions, format_additions(client, waiting, list->payload));
     if (additions.empty())
       return rejection("already_signed",
-                       "all that the request " + id + " names is on the revocation list",
+                       "everything that the request " + id + " names is on the revocation list",
                        "the same `quorate revoke` checks again that nothing is missing");
     params.screen = opening + additions;
   }
@@ -251,8 +251,8 @@ CommandResult<Approval> approve_jointly(Client& client, const WaitingRequest& wa
     if (approved.delivered.summary.state == wire::PendingState::waiting)
       return rejection(
           "pending",
-          "your approval is with the nodes, and the request " + id + " waits for more operators",
-          "they run `quorate approve " + id + "`");
+          "the nodes have your approval, and the request " + id + " waits for more operators",
+          "have them run `quorate approve " + id + "`");
   }
   return finish_jointly(client, waiting, std::move(loaded));
 }

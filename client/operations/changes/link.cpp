@@ -26,7 +26,7 @@ CommandResult<home::QuorumLink> make_link(Client& client, const std::string& typ
   const std::optional<EpochRecord> followed = client.followed_root();
   if (!followed)
     return command_error(
-        {Code::too_few_nodes, "too few nodes answer that share their people and policy"},
+        {Code::too_few_nodes, "too few nodes with shared people and policy answered"},
         "for nodes that keep them in local files, hand out `quorate roster show`");
   home::QuorumLink link{{client.roster().quorum, {}}, "", followed->root_id(), {}};
   QUORATE_TRY(link.domain, quorum_domain(client.home(), typed_domain));

@@ -22,7 +22,7 @@ CommandResult<Done> check_typed_names(const std::vector<std::string>& names) {
   std::set<std::string> seen;
   for (const std::string& name : names) {
     if (!wire::is_person_name(name))
-      return usage("`" + printable(name) + "` is no name: that has " + wire::person_name_rule);
+      return usage("`" + printable(name) + "` is not a valid name: use " + wire::person_name_rule);
     if (!seen.insert(name).second) return usage(name + " is named twice");
   }
   return Done{};
@@ -95,13 +95,13 @@ CommandResult<Done> check_gives_something(const changes::Entry& draft, const cha
                                           const AdmitParams& params) {
   if (!head.is_present() && params.grants == changes::Grants() &&
       values_of(draft.attributes, changes::Field::group).empty())
-    return usage(draft.name + " would be able to ask for nothing",
+    return usage(draft.name + " would not be able to request anything",
                  "add a group, such as --group engineers or --group servers");
   for (const std::string& account : values_of(draft.attributes, changes::Field::account)) {
     if (statement::is_system_account(account) && !params.allows_system_account &&
         !head.agreed.contains({changes::Field::account, account}))
       return usage(draft.name + " could log in to the system account " + account,
-                   "if that is meant, add --system-account");
+                   "if that is intended, add --system-account");
   }
   return Done{};
 }
@@ -199,12 +199,13 @@ CommandResult<ChangeResults> dismiss(ChangeSession& session, const DismissParams
                    "name that person; --force dismisses the name " + name);
     if (!params.is_forced && heads.of(name).number == 0)
       return usage("`quorate people` has never listed " + name,
-                   "check the spelling; --force dismisses the name all the same, and `quorate-node "
+                   "check the spelling; --force dismisses the name anyway, and `quorate-node "
                    "dismiss` is for a node's own files");
     QUORATE_TRY(changes::Entry draft, changes::remove(name, heads.of(name), params));
     drafts.push_back(std::move(draft));
   }
-  session.client().observer().note("A dismissal ends no certificate; `quorate revoke` does.");
+  session.client().observer().note(
+      "A dismissal does not revoke certificates; `quorate revoke` does.");
   return session.propose(std::move(drafts), params.proposal);
 }
 
@@ -212,7 +213,7 @@ CommandResult<ChangeResults> invite(ChangeSession& session, const InviteParams& 
   QUORATE_CHECK(check_typed_names(params.names));
   for (const std::string& name : params.names) {
     if (!encoding::is_name(name))
-      return usage("a server's name has " + std::string(encoding::name_rule),
+      return usage("a server's name must have " + std::string(encoding::name_rule),
                    "leave the domain out of " + name);
   }
   QUORATE_TRY(const std::uint64_t valid_s, parse_period(params.valid));

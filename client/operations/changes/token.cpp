@@ -26,9 +26,9 @@ Result<Token> Token::read(const std::filesystem::path& file) {
                                      ". \t\r\n", &size, nullptr) == 0;
   sodium_memzero(text.data(), text.size());
   if (link && is_hex && size == seed.size()) return token;
-  return fail(Code::usage,
-              display(file) +
-                  " holds no whole token; copy the file that `quorate invite` wrote, unchanged");
+  return fail(Code::usage, display(file) +
+                               " does not contain a complete token; copy the file that `quorate "
+                               "invite` wrote, unchanged");
 }
 
 Status Token::write(const std::filesystem::path& file) const {

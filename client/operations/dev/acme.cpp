@@ -154,7 +154,7 @@ Status follow_roster(const QuorumFolder& quorum_dir, const Service& service,
 
 Status fetch_directory(const QuorumFolder& quorum_dir, const AcmeSetup& setup) {
   // Setting TLS up costs far more than finding that nobody listens yet.
-  if (!is_listening(setup.port)) return fail(Code::io, "it does not listen");
+  if (!is_listening(setup.port)) return fail(Code::io, "it is not listening");
   const std::atomic<bool> is_stopping{false};
   io::Connection connection(acme_root_certificate(quorum_dir).string(),
                             io::Connection::Clock::now() + directory_answers_within, is_stopping);
@@ -175,7 +175,7 @@ Path acme_crl(const QuorumFolder& quorum_dir) { return quorum_dir.trust() / "acm
 Status check_acme(const QuorumFolder& quorum_dir, const AcmeParams& params) {
   if (!params.resolver.empty() && !is_resolver(params.resolver)) {
     return fail(Code::usage,
-                "--resolver takes an IP address, perhaps with a port, as in 127.0.0.1@5353");
+                "--resolver takes an IP address with an optional port, as in 127.0.0.1@5353");
   }
   if (quorum_dir.prober_socket().string().size() >= sizeof(sockaddr_un::sun_path)) {
     return fail(Code::usage, quorum_dir.prober_socket().string() +
@@ -230,7 +230,7 @@ Result<LocalService> start_prober(const QuorumFolder& quorum_dir, const Progress
   QUORATE_TRY(LocalService started, launch(service, {"--socket", socket.string()}, progress));
   QUORATE_CHECK(await(service, started, [&]() -> Status {
     if (is_listening(socket)) return Done{};
-    return fail(Code::io, "it does not listen at " + socket.string());
+    return fail(Code::io, "it is not listening at " + socket.string());
   }));
   return started;
 }
@@ -243,8 +243,9 @@ Result<std::vector<LocalService>> start_front_end(const QuorumFolder& quorum_dir
   QUORATE_CHECK(follow_roster(quorum_dir, front, home::Home(front.dir / "client")));
   QUORATE_CHECK(follow_roster(quorum_dir, renewer, home::Home(renewer.dir)));
   if (!front.running() && !is_free(setup.port)) {
-    return fail(Code::usage, "another program has taken port " + std::to_string(setup.port) +
-                                 ", which ACME clients know this quorum by; stop that program");
+    return fail(Code::usage,
+                "another program has taken port " + std::to_string(setup.port) +
+                    ", which ACME clients use to reach this quorum; stop that program");
   }
   QUORATE_TRY(const LocalService serving, launch(front, {"run", front.dir.string()}, progress));
 

@@ -81,7 +81,7 @@ Result<LocalGateway> start_gateway(const QuorumFolder& quorum_dir, const Progres
               launch(service, {"run", service.dir / "etc/quorate/gateway.toml"}, progress));
   QUORATE_CHECK(await(service, gateway.service, [&]() -> Status {
     if (is_listening(*port)) return Done{};
-    return fail(Code::unreachable, "it does not listen");
+    return fail(Code::unreachable, "it is not listening");
   }));
   return gateway;
 }

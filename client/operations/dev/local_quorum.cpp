@@ -41,7 +41,7 @@ std::string word(Custody custody) { return custody == Custody::pkcs11 ? "pkcs11"
 Result<ed25519::Point> point_of(const nlohmann::json& answer, const char* field) {
   const auto found = answer.find(field);
   if (found == answer.end() || !found->is_string()) {
-    return fail(Code::tool_failed, "quorate-node init did not say its " + std::string(field));
+    return fail(Code::tool_failed, "quorate-node init did not print its " + std::string(field));
   }
   QUORATE_TRY(const auto bytes, from_hex_exactly<32>(found->get<std::string>()));
   return ed25519::Point::parse(bytes);
@@ -86,9 +86,10 @@ Status refuse_leftovers(const QuorumFolder& quorum_dir, const Params& params) {
   std::error_code failed;
   for (const Path& folder : folders_of(quorum_dir, params)) {
     if (exists(std::filesystem::symlink_status(folder, failed))) {
-      return fail(Code::usage,
-                  folder.string() +
-                      " already exists, and no finished `dev up` made it; choose another --dir");
+      return fail(
+          Code::usage,
+          folder.string() +
+              " already exists, and is not from a completed `dev up`; choose another --dir");
     }
   }
   return Done{};
@@ -196,9 +197,10 @@ Status wait_until_ready(const QuorumFolder& quorum_dir, const home::Roster& rost
 Status refuse_running(const QuorumFolder& quorum_dir, const home::Roster& roster) {
   for (const home::RosterNode& node : roster.nodes) {
     if (!running_node(quorum_dir.node(node.name))) continue;
-    return fail(Code::usage, "node " + node.name +
-                                 " runs already, and politely; `quorate dev down" + " --dir " +
-                                 quorum_dir.folder().string() + "` stops it");
+    return fail(Code::usage,
+                "node " + node.name +
+                    " is already running, so --rude can't take effect; `quorate dev down" +
+                    " --dir " + quorum_dir.folder().string() + "` stops it");
   }
   return Done{};
 }
@@ -380,7 +382,7 @@ Result<WatchEnd> watch(Running running, const OpenFile& stop, const Progress& re
   if (!has_failed) return WatchEnd::nodes_stopped;
   return fail(
       Code::tool_failed,
-      "all nodes that this command started have ended; see the file `log` in each node's folder");
+      "all nodes that this command started have exited; see the file `log` in each node's folder");
 }
 
 Status write_gateway_policy(const QuorumFolder& quorum_dir, const ceremony::EpochRecord& record) {

@@ -130,9 +130,10 @@ Result<std::string> run(const Path& program, const std::vector<std::string>& arg
   const std::optional<int> status = os::wait_for(child);
   if (status && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return std::move(written.out);
   const std::string error_output = without_line_feeds_at_end(std::move(written.complaints));
-  return fail(Code::tool_failed,
-              program.filename().string() + " " + (arguments.empty() ? "" : arguments.front()) +
-                  " failed: " + (error_output.empty() ? "it said nothing" : error_output));
+  return fail(
+      Code::tool_failed,
+      program.filename().string() + " " + (arguments.empty() ? "" : arguments.front()) +
+          " failed: " + (error_output.empty() ? "it printed no error message" : error_output));
 }
 
 Result<pid_t> start_in_background(const Path& program, const std::vector<std::string>& arguments,

@@ -315,7 +315,7 @@ class Trials {
         note(root, Weight::broken, "administrators",
              "nobody can repair or change this root or others; " + reason);
     } else if (code == Code::requester_not_allowed) {
-      note(root, Weight::note, "signing", "it signs for nobody yet; " + reason);
+      note(root, Weight::note, "signing", "nobody is allowed to use it yet; " + reason);
     } else {
       note(root, Weight::broken, "signing", "it would refuse; " + reason);
     }
@@ -335,7 +335,7 @@ class Trials {
     const bool are_enough = lacking.size() >= root.record.members.threshold;
     note(root, are_enough ? Weight::broken : Weight::note, "holders",
          "these members hold no revocation list" +
-             std::string(are_enough ? ", and would sign for the revoked: " : ": ") +
+             std::string(are_enough ? ", and would sign for revoked people: " : ": ") +
              joined(lacking));
   }
 
@@ -419,8 +419,8 @@ class Trials {
         (stored_lists.envelopes().empty() && lists.lists->lists().count() > 0)) {
       note(first, Weight::broken, "renewal",
            lists.record.root +
-               " has not taken over what other revocation roots have listed: "
-               "run `quorate revoke --renew`, and upgrade the timer's machine");
+               " has not copied the entries of other revocation roots: run `quorate revoke "
+               "--renew`, and upgrade the timer's machine");
     }
     const bool has_krl = home::is_there(folder_.krl());
     QUORATE_TRY(const statement::Statement list, statement_for(lists.record, plan.next));

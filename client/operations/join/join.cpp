@@ -61,7 +61,7 @@ CommandResult<ssh::PublicKey> public_half_of(const Path& key) {
   QUORATE_TRY(const std::string text, home::read_file(file, ssh::key_text_limit));
   Result<ssh::PublicKey> read = ssh::read_key(text);
   if (read) return *std::move(read);
-  return usage(file + " holds no SSH public key that can be used: " + read.error().message,
+  return usage(file + " does not contain a usable SSH public key: " + read.error().message,
                "name another key with --key");
 }
 
@@ -77,7 +77,7 @@ CommandResult<std::string> key_file_to_store(const home::Home& home, const std::
   if (is_users) return typed;
   std::error_code failed;
   const Path whole = std::filesystem::absolute(file, failed);
-  if (failed) return command_error(Error{Code::io, "can't tell the working directory"});
+  if (failed) return command_error(Error{Code::io, "can't determine the working directory"});
   const bool is_in_home = std::filesystem::equivalent(whole.parent_path(), home.folder(), failed);
   return (is_in_home ? whole.filename() : whole).string();
 }
@@ -124,7 +124,7 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
     is_administrator = last->requests_admin_role;
   }
   if (is_administrator && kind != wire::CardKind::person)
-    return usage("only a person can be an administrator, and no server or timer");
+    return usage("only a person can be an administrator, not a server or timer");
   QUORATE_TRY(const Path key, key_to_join_with(params.key ? params.key : defaults.key, kind, home));
 
   QUORATE_TRY(MadeHome new_home, make_home(params.home));
@@ -155,7 +155,7 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
   } else if (params.is_administrator && former &&
              !std::filesystem::equivalent(*former, named, ignored)) {
     observer.warn("warning: the card has the key " + named +
-                  ", but this home goes on signing proposals with " + former->string() +
+                  ", but this home still signs proposals with " + former->string() +
                   "; `quorate defaults admin_key=KEY` changes that");
   }
   QUORATE_TRY(const home::Defaults stored, set_defaults(home, std::move(changes)));

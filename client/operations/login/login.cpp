@@ -186,8 +186,9 @@ class LoginAttempt {
     };
     CommandResult<Signed> first = call(wanted, key);
     if (first || !are_names_corrected_) return first;
-    observer_.note("Your name on servers is " + printable(last_.names.principal) +
-                   ". The provider must confirm a request in that name; next time once is enough.");
+    observer_.note(
+        "Your name on servers is " + printable(last_.names.principal) +
+        ". The provider must confirm a request in that name; next time you log in only once.");
     return call(wanted, key);
   }
 
@@ -242,7 +243,7 @@ class LoginAttempt {
         oidc::names_for(agreed_.offer, token, agreed_.person, last_.names.principal);
     if (!due) {
       return rejection(
-          "token_invalid", "your name can't be worked out: " + due.error().message,
+          "token_invalid", "your name can't be determined: " + due.error().message,
           "the nodes' operators can name another claim: `quorate-node allow-login` with "
           "--trusted-email-claim or --account-claim; or send them the card of `quorate join NAME`");
     }
@@ -251,7 +252,7 @@ class LoginAttempt {
     are_names_corrected_ = true;
     return rejection("principal_not_allowed",
                      "the provider now names another person: " + printable(due->principal),
-                     "run `quorate login` again, and stay with one account");
+                     "run `quorate login` again, and use the same account throughout");
   }
 
   const LoginParams& params_;

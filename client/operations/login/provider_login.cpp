@@ -217,7 +217,7 @@ CommandResult<TokenOrClosed> ProviderTrip::exchange(const Flow& flow,
                                                     const std::string& query) const {
   const Result<oidc::Returned> returned = oidc::parse_return(query);
   if (!returned || returned->state != flow.secrets.state) {
-    return usage("that is not the address at which this login ended",
+    return usage("that is not the address that this login redirected to",
                  "run `quorate login` again, and paste the address that begins with " +
                      flow.client.redirect_uri);
   }
@@ -229,11 +229,11 @@ CommandResult<TokenOrClosed> ProviderTrip::exchange(const Flow& flow,
     return oidc::id_token_of(reply.status, reply.body);
   }();
   if (token) return *token;
-  const std::string call = "ask who runs " + offer_.issuer;
+  const std::string call = "ask whoever runs " + offer_.issuer;
   if (!returned->error.empty())
     return login_failed(token.error(), call + " to let you use the client " + offer_.client_id);
-  return login_failed(token.error(),
-                      "if the client has a secret, give it with --client-secret; else " + call);
+  return login_failed(
+      token.error(), "if the client has a secret, give it with --client-secret; otherwise " + call);
 }
 
 CommandResult<TokenOrClosed> ProviderTrip::by_device(const Flow& flow) const {
@@ -272,9 +272,9 @@ struct BrowserReturn::Listening final : net::Service {
     if (request.path != callback_path) return reply(plain_page(404, "There is no such page."));
     const Result<oidc::Returned> returned = oidc::parse_return(request.query);
     if (query || !returned || returned->state != state)
-      return reply(plain_page(400, "This is not the login that `quorate login` waits for."));
+      return reply(plain_page(400, "This is not the login that `quorate login` is waiting for."));
     query = std::move(request.query);
-    reply(plain_page(200, "You can close this window. `quorate login` goes on in the terminal."));
+    reply(plain_page(200, "You can close this window. `quorate login` continues in the terminal."));
     boost::asio::post(io, [this] { server->stop([this] { io.stop(); }); });
   }
 

@@ -59,7 +59,7 @@ CommandResult<minisign::PublicKey> minisign_key(const Client& client,
   if (!text) return minisign::derived_key(record.root_id());
   const auto key = minisign::parse_key(*text);
   if (key && key->key == record.root_id()) return *key;
-  return no_public_file(client, record, key ? "this is another key" : key.error().message);
+  return no_public_file(client, record, key ? "it contains a different key" : key.error().message);
 }
 
 CommandResult<std::string> nix_key_name(const Client& client, const ceremony::EpochRecord& record,
@@ -74,7 +74,7 @@ CommandResult<std::string> nix_key_name(const Client& client, const ceremony::Ep
   const auto key =
       nix::parse_named(text::without_bom(text->substr(0, text->find_last_not_of("\r\n ") + 1)));
   if (key && std::ranges::equal(key->bytes, record.root_id())) return key->name;
-  return no_public_file(client, record, key ? "this is another key" : key.error().message);
+  return no_public_file(client, record, key ? "it contains a different key" : key.error().message);
 }
 
 CommandResult<Done> keep_public_file(const Client& client, const ceremony::EpochRecord& record,
@@ -143,7 +143,7 @@ std::string expiry_warning(const std::string& root, const openpgp::KeyringEntry&
                                        root + ".public in the home"
                                  : "`quorate root certify " + root + "` renews it";
   return "the OpenPGP key of " + root + (end > now_s() ? " expires on " : " EXPIRED on ") +
-         statement::utc(end) + ": " + remedy + ", and its users must fetch it anew";
+         statement::utc(end) + ": " + remedy + ", and its users must fetch it again";
 }
 
 void warn_of_ended_key(Client& client, const ceremony::EpochRecord& record) {

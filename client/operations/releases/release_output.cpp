@@ -30,7 +30,7 @@ CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::
   if (spawning.run({"gpg", "--textmode", "--digest-algo", std::string(suite.hash_name),
                     "--local-user", key, "--detach-sign"},
                    child) != 0) {
-    return command_error({Code::tool_failed, "--beside needs gpg, which does not start"});
+    return command_error({Code::tool_failed, "--beside needs gpg, which could not be started"});
   }
   if (os::wait_for(child) != 0)
     return command_error(
@@ -61,7 +61,7 @@ struct ReleaseWriter {
     for (const Path& output : {target(), inline_target().value_or("")}) {
       std::error_code ignored;
       if (!is_amended && equivalent(output, file, ignored))
-        return usage(display(output) + " is what is signed",
+        return usage(display(output) + " is the file being signed",
                      "the signature needs a file of its own");
     }
     QUORATE_CHECK(check_target(target(), overwrite()));
@@ -72,8 +72,9 @@ struct ReleaseWriter {
     if (lacks_list()) QUORATE_CHECK(check_target(file, overwrite()));
     if (inline_target() &&
         release::without_trailing_blanks(release_text(asked)) != release_text(asked)) {
-      return usage("lines of this Release end in blanks, so InRelease would need another signature",
-                   "name the file to `quorate sign`, which then takes those blanks out");
+      return usage(
+          "this Release has trailing whitespace, so InRelease would need a different signature",
+          "pass the file by name to `quorate sign`, which then removes the whitespace");
     }
     if (asked.kind == Kind::minisign) {
       QUORATE_TRY(minisign_public, minisign_key(client, record));
@@ -104,9 +105,9 @@ struct ReleaseWriter {
     if (lacks_list()) QUORATE_CHECK(write_public_file(text, file, overwrite()));
     if (has_lost_blanks()) {
       QUORATE_CHECK(write_public_file(text, file, Overwrite::yes));
-      client.observer().note(display(file) +
-                             " is written anew without the blanks at the ends of its lines, which "
-                             "InRelease can't hold");
+      client.observer().note(
+          display(file) +
+          " is rewritten without trailing whitespace, which InRelease can't preserve");
     }
     QUORATE_TRY(Signed out, write_text(signature, detached));
     if (asked.kind == Kind::sums && file != "-") out.list = file;

@@ -95,7 +95,7 @@ CommandResult<Done> set_comment(const Client& client, const SignParams& params,
   } else if (params.written.is_for_tauri && !has_version &&
              comment.find(" version:") != std::string::npos) {
     client.observer().warn(
-        "Tauri's updater does not find a version behind a blank: give it with --app-version");
+        "Tauri's updater does not find a version after a space: give it with --app-version");
   }
   return Done{};
 }
@@ -306,7 +306,7 @@ CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
   Path folder = whole(files.front()).parent_path();
   for (const std::string& file : files) {
     if (!home::is_there(file))
-      return usage(printable(file) + " is no file", "name the files to list, not their folders");
+      return usage(printable(file) + " is not a file", "name the files to list, not their folders");
     while (*whole(file).lexically_relative(folder).begin() == "..") folder = folder.parent_path();
   }
   std::set<std::string> names;
@@ -317,7 +317,7 @@ CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
     names.insert(name);
   }
   if (names.empty() || names.size() > release::max_sums) {
-    return usage("a list of hashes has 1 to 1,000 files, and these are " +
+    return usage("a list of hashes must have 1 to 1,000 files, not " +
                  std::to_string(names.size()));
   }
   std::vector<release::ListedFile> sums;
@@ -476,7 +476,7 @@ CommandResult<ReleaseInput> read_release(statement::Kind kind, const Path& file,
     QUORATE_TRY(const release::RpmPackage package,
                 in_file(file, release::split_rpm(mapped.bytes())));
     if (package.header.size() > statement::largest_statement) {
-      return usage(display(file) + " has a header of more than 768 KiB, which is some 5,700 files",
+      return usage(display(file) + " has a header of more than 768 KiB, which is about 5,700 files",
                    "split the package");
     }
     return text_input(kind, file, package.header);

@@ -28,7 +28,7 @@ CommandResult<statement::Approval> draft(const LoadedRequest& loaded, const std:
                                          std::uint64_t now) {
   QUORATE_TRY(const std::uint64_t period, parse_period(expires));
   if (period == 0 || period > statement::longest_approval_s) {
-    return usage("--expires is " + expires + ", and an approval counts for at most 7d");
+    return usage("--expires is " + expires + ", but an approval is valid for at most 7d");
   }
   // An approval is of no use after the request has expired.
   const std::uint64_t end = std::min(now + period, loaded.statement.not_after);
@@ -42,7 +42,9 @@ std::string screen_of(const LoadedRequest& loaded, const Fields& names,
   fields.emplace_back("you approve with", approver);
   fields.emplace_back("and that counts until", statement::utc(approval.expires) + " (" +
                                                    relative(approval.expires, approval.time) + ")");
-  return (names.empty() ? "" : "The nodes say of this request:\n\n" + formatted(names) + "\n") +
+  return (names.empty()
+              ? ""
+              : "What the nodes report about this request:\n\n" + formatted(names) + "\n") +
          "This request waits for your approval. Names and labels in it are its requester's "
          "claims.\n\n" +
          formatted(fields) + "\n";
@@ -111,10 +113,10 @@ Unexpected<CommandError> no_listing(const InboxAnswers& answers) {
     });
   };
   CommandError error{Exit::too_few, std::string(name(Code::too_few_nodes)),
-                     "too few nodes say which requests wait", "`quorate doctor` says why"};
+                     "too few nodes listed their pending requests", "`quorate doctor` says why"};
   if (has_code(Code::unknown_kind) && !has_code(Code::unreachable) && !has_code(Code::timed_out)) {
-    error = {Exit::refused, "no_inbox", "the nodes run an older release and pass no requests on",
-             "have the requester send the request's file, and give that in the place of an ID"};
+    error = {Exit::refused, "no_inbox", "the nodes run an older release and do not relay requests",
+             "have the requester send the request's file, and give that instead of an ID"};
   }
   error.nodes = failures_in(answers);
   return Unexpected(std::move(error));
@@ -195,20 +197,20 @@ CommandResult<Delivered> check_delivered(
   for (const rpc::NodeInbox& answer : answers) {
     if (std::ranges::count(copies, answer.node.name, &signing::PendingEntry::node) > 0) continue;
     if (answer.pending_requests)
-      others.push_back({answer.node.name, "not_kept", "it did not keep " + description});
+      others.push_back({answer.node.name, "not_kept", "it did not store " + description});
     if (answer.pending_requests || !is_unanswered(answer.pending_requests.error())) ++against;
   }
   if (copies.size() >= root.members.threshold)
     return Delivered{signing::summarize(copies, root.members.threshold), std::move(others)};
   if (against + root.members.threshold > root.members.members.size())
-    return Unexpected(CommandError{Exit::refused, "refused", "the nodes do not take " + description,
-                                   "`quorate request show " +
-                                       signing::short_id(waiting.summary.id) +
-                                       "` says who may approve; --key names another key of yours",
-                                   std::move(others)});
+    return Unexpected(
+        CommandError{Exit::refused, "refused", "the nodes did not accept " + description,
+                     "`quorate request show " + signing::short_id(waiting.summary.id) +
+                         "` says who may approve; --key names another key of yours",
+                     std::move(others)});
   return Unexpected(CommandError{Exit::too_few, std::string(name(Code::too_few_nodes)),
-                                 "too few nodes have taken " + description,
-                                 "give the same command again when `quorate status` shows them",
+                                 "too few nodes have accepted " + description,
+                                 "run the same command again when `quorate status` shows them",
                                  std::move(others)});
 }
 
@@ -266,7 +268,7 @@ CommandResult<ApprovedAtNodes> approve_waiting(Client& client, const WaitingRequ
 CommandResult<DeclinedAtNodes> decline_waiting(Client& client, const DeclineParams& params) {
   const std::optional<std::string> digits = signing::parse_pending_id(params.id);
   if (!digits)
-    return usage("`" + printable(params.id) + "` is no request ID: that has 4 to 64 hex digits",
+    return usage("`" + printable(params.id) + "` is not a request ID: expected 4 to 64 hex digits",
                  "`quorate request list` shows them");
   if (params.reason.size() > wire::max_reason_length)
     return usage("--reason has more than " + std::to_string(wire::max_reason_length) + " bytes");
@@ -313,15 +315,15 @@ CommandResult<WaitingRequest> find_waiting(Client& client, const std::string& di
     return usage("the ids of several requests begin with " + digits,
                  "give more digits of " + enumerated(ids, " or "));
   }
-  return Unexpected(CommandError{
-      Exit::refused, "unknown_request",
-      (listing.doubtful == 0 ? "the nodes show you no request "
-                             : "too few nodes hold the request ") +
-          digits,
-      "`quorate request list` shows what waits for you; if the nodes have dropped it, its "
-      "requester brings it back with `quorate request sign " +
-          digits + "`",
-      std::move(listing.failures)});
+  return Unexpected(
+      CommandError{Exit::refused, "unknown_request",
+                   (listing.doubtful == 0 ? "the nodes show you no request "
+                                          : "too few nodes hold the request ") +
+                       digits,
+                   "`quorate request list` shows what waits for you; if the nodes have dropped it, "
+                   "its requester can resend it with `quorate request sign " +
+                       digits + "`",
+                   std::move(listing.failures)});
 }
 
 Fields names_of(const signing::PendingSummary& summary) {

@@ -128,7 +128,7 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   const bool is_own_certificate =
       kind == Kind::x509_root || kind == Kind::x509_chain || kind == Kind::openpgp_certificate;
   if (kind == Kind::x509_chain && output)
-    return usage("a chain is published to the nodes, and written to no file", "leave -o out");
+    return usage("a chain is published to the nodes, not written to a file", "leave -o out");
   const bool is_signed_release = is_release(kind) && !is_own_certificate;
   QUORATE_CHECK(check_release_options(params.written, kind));
   if (params.signed_file && !is_signed_release)
@@ -193,11 +193,13 @@ CommandResult<Completion> complete_by_id(Client& client, const std::string& digi
   if (!file) {
     // It would lend this person's name to a request that they have neither made nor read.
     if (params.credentials.key || params.credentials.token)
-      return usage("the request " + digits + " was not made here, so no evidence is added to it",
-                   "leave --key, --token and --token-command out");
+      return usage(
+          "the request " + digits + " was not made here, so you can't add your credentials to it",
+          "leave --key, --token and --token-command out");
     QUORATE_TRY(const WaitingRequest waiting, find_waiting(client, digits));
     if (waiting.loaded.request.evidence.empty())
-      return rejection("unknown_request", "nobody has asked for the request " + digits);
+      return rejection("unknown_request",
+                       "there are no requester credentials in the request " + digits);
     file = pending_file(client, waiting.loaded.request);
     QUORATE_CHECK(home::write_request(*file, waiting.loaded.request, home::Existing::replace));
   }

@@ -90,7 +90,7 @@ CommandResult<Done> check_signature(const Path& file, const ReadKrl& krl,
   };
   const auto sshsig = ssh::Sshsig::parse_armour(armour);
   if (!sshsig) return refused(sshsig.error().message);
-  if (sshsig->key != signer) return refused("signed by another key than " + signer.fingerprint());
+  if (sshsig->key != signer) return refused("signed by a key other than " + signer.fingerprint());
   const auto verified = ssh::verify(*sshsig, "krl", bytes_of(krl.text));
   if (!verified) return refused(verified.error().message);
   return Done{};
@@ -135,7 +135,7 @@ CommandResult<Done> check_follows(const ssh::KrlHeader& next, const ssh::PublicK
       "older",
       format_krl_header(next) + " is older than what is installed, number " +
           std::to_string(installed->header.version),
-      "fetch the newest KRL; the server that gave you this one is behind, or is lying");
+      "fetch the newest KRL; the server that gave you this one is out of date or malicious");
 }
 
 CommandResult<ssh::KrlHeader> put_in_place(const ReadKrl& krl, const ssh::PublicKey& signer,

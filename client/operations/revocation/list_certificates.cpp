@@ -65,7 +65,7 @@ CommandResult<revocation::Listing> list_certificates(Client& client,
       std::ranges::any_of(answers, [](const auto& response) { return !response.description; });
   if (roots.empty() && has_failed) {
     CommandError error =
-        command_error({Code::too_few_nodes, "too few nodes answer to say which roots there are"},
+        command_error({Code::too_few_nodes, "too few nodes answered to list the roots"},
                       "`quorate doctor` says what is wrong")
             .value();
     for (const rpc::NodeDescription& answer : answers) {

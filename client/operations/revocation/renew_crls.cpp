@@ -63,7 +63,7 @@ bool is_crl_relied_on(const home::TrustStore& stored_trust, const ceremony::Epoc
 
 CommandError without_crl(CommandError problem, const std::string& root) {
   problem.what = "the revocation list is in force, but the root " + root +
-                 " has NO CRL of it: " + problem.what;
+                 " has NO CRL for it: " + problem.what;
   if (has_refusal(Code::requester_not_allowed, problem)) {
     problem.next =
         "have `quorate revoke --renew` run by a requester of a profile with statement = \"crl\" "
@@ -82,13 +82,12 @@ CommandResult<Done> check_stored_by_all(ListRoot& root,
     return std::ranges::count(members, node.identity) == 0;
   });
   if (targets.size() < members.size())
-    return usage("every member of the root must get the old revocations, but some are not asked",
+    return usage("every member of the root must get the old revocations, but some are excluded",
                  "leave out --nodes");
-  CommandError lacking{
-      Exit::too_few, std::string(name(Code::too_few_nodes)),
-      "not every member holds the list with the old revocations",
-      "each node must be running, and must heed the revocation root (`quorate-node "
-      "list trust`); then run the command again"};
+  CommandError lacking{Exit::too_few, std::string(name(Code::too_few_nodes)),
+                       "not every member holds the list with the old revocations",
+                       "each node must be running, and must trust the revocation root "
+                       "(`quorate-node list trust`); then run the command again"};
   const statement::RootId& root_id = root.record.root_id();
   const statement::Hash& document = root.lists->lists().newest(root_id).front()->document;
   for (const home::Node& node : targets) {
@@ -152,7 +151,8 @@ CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& 
   if (old.serials.empty()) return Done{};
   const std::uint64_t until = std::min(old.until, now_s() + statement::longest_entry_life_s);
   if (until <= now_s())
-    return usage("the old revocations would be dropped at once, because their end is in the past");
+    return usage(
+        "the old revocations would be dropped at once, because their expiry is in the past");
   QUORATE_TRY(ListRoot root, fetch_lists(client, old.list_root));
   const statement::Entries& listed = root.lists->lists().entries(root.record.root_id());
   revocation::Goal goal{{}, {}, revocation::Goal::Signing::when_needed};

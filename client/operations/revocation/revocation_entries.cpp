@@ -38,7 +38,7 @@ CommandResult<std::uint64_t> parse_until(const ToRevoke& wanted, const revocatio
     const Result<std::uint64_t> until = parse_end(wanted.until, most_days, now);
     if (until) return *until;
     return usage("--until: " + until.error().message,
-                 "write 90d for a period from now on, or 20271231Z for a day");
+                 "write 90d for a period from now on, or 20271231Z for a date");
   }
   if (read.is_x509)
     return std::min(revocation::x509_entry_end(std::max(*read.valid_before, now)),
@@ -182,7 +182,7 @@ CommandResult<Done> check_spares_caller(const InLedgers& read,
   }
   for (const RevocationEntry& name : read.found.names) {
     if (callers[name.value] < 2) continue;
-    return usage("this would revoke you too: the ledgers take " + name.value + " for " +
+    return usage("this would revoke you too: the ledgers link " + name.value + " to " +
                      read.remarks.about.at(name.value),
                  "add --except " + name.value + ", or name yourself as well");
   }
@@ -237,14 +237,15 @@ LookUp search_afterwards(std::shared_ptr<LedgerLookUp> ledgers,
           "the list is in force, but the ledgers could not be searched, so certificates may be "
           "missing from it: " +
           reason.what;
-      if (reason.next.empty()) reason.next = "mend that, and run the same `quorate revoke` again";
+      if (reason.next.empty()) reason.next = "fix that, and run the same `quorate revoke` again";
       return Unexpected(std::move(reason));
     }
     CommandResult<Done> checked = check_spares_caller(*read, answers);
     if (checked && check) checked = check(*read);
     if (!checked) {
       CommandError reason = std::move(checked).error();
-      reason.what = "what is named was entered, without its certificates, but " + reason.what;
+      reason.what =
+          "what you named was added to the list, without its certificates, but " + reason.what;
       return Unexpected(std::move(reason));
     }
     kept->warn_of(read->remarks);
@@ -391,7 +392,7 @@ CommandResult<Done> check_typed_ids(const std::vector<RevocationTarget>& targets
       return unknown_certificate(
           "no ledger has " + typed + ", so it may be mistyped" +
               (is_request ? ", or a certificate's fingerprint, which no list can hold" : ""),
-          std::string("check it, or name its file; to enter it anyway, write ") +
+          std::string("check it, or name its file; to add it anyway, write ") +
               (is_request ? "request:" : "serial:") + typed);
     }
     if (verdict == Verdict::unchecked) {
@@ -434,7 +435,7 @@ CommandResult<Done> check_without_ledgers(const std::vector<RevocationTarget>& t
     return target.reading.source == revocation::Reading::Source::typed;
   });
   if (typed != targets.end())
-    observer.warn("WARNING: " + reason + " nothing checks " + printable(typed->typed) +
+    observer.warn("WARNING: " + reason + " there is no way to check " + printable(typed->typed) +
                   ": a mistyped serial or id, or a certificate's fingerprint, revokes nothing");
   return Done{};
 }
@@ -450,7 +451,7 @@ CommandResult<std::optional<About>> preview(LedgerLookUp& ledgers, const ToRevok
   CommandResult<InLedgers> searched = ledgers.search(time, {});
   if (is_fault_of_disk(searched)) {
     observer.warn(
-        "WARNING: the ledgers could not be searched, so what is named is entered first: " +
+        "WARNING: the ledgers could not be searched, so what you named is entered first: " +
         searched.error().what);
     return std::optional<About>();
   }
@@ -537,7 +538,7 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::TrustStore& s
   }
   if (wanted.calls) {
     const char* what_follows =
-        "  and the keys and valid certificates of these that the ledgers show afterwards\n";
+        "  and any of their keys and valid certificates that the ledgers show afterwards\n";
     QUORATE_CHECK(confirm_entries(named.entries, about.value_or(About()),
                                   looks_again ? what_follows : "", observer));
   }

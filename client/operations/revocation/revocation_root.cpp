@@ -65,8 +65,9 @@ CommandResult<ceremony::EpochRecord> choose_list_root(
   if (roots.size() == 1) return roots.front();
   std::string names;
   for (const ceremony::EpochRecord& record : roots) names += " " + record.root;
-  return usage("several roots sign revocation lists:" + names,
-               "name one with --root, or for good with `quorate defaults revocation_root=NAME`");
+  return usage(
+      "several roots sign revocation lists:" + names,
+      "name one with --root, or set a default with `quorate defaults revocation_root=NAME`");
 }
 
 // Another home may have had a bundle signed that names another root.

@@ -56,7 +56,8 @@ CommandResult<Reading> read_public_file(const std::string& typed,
   if (!read) return usage(file + ": " + read.error().message);
   const bool is_key = read->what.type == RevocationType::key;
   if (has_word && is_key != typed.starts_with("key:")) {
-    return usage(file + " holds a " + (is_key ? "key" : "certificate") + ": name the file alone");
+    return usage(file + " holds a " + (is_key ? "key" : "certificate") +
+                 ": give only the file name");
   }
   return *read;
 }
@@ -71,18 +72,19 @@ CommandResult<Reading> inspect_files(const std::string& typed, Reading doubtful,
     // dana.lee beside dana.lee.pub is the person, who may have other keys.
     if (read && wire::is_person_name(typed) &&
         (file != typed || read->what.type == RevocationType::key)) {
-      doubtful.doubt = "could be a name, which no node was seen to know";
+      doubtful.doubt = "could be a name, but no node has confirmed it";
       break;
     }
     if (read) {
       const RevocationType type = read->what.type;
-      observer.warn(printable(typed) + " is taken for the " +
+      observer.warn(printable(typed) + " is interpreted as the " +
                     std::string(type == RevocationType::serial ? "certificate" : name(type)) +
                     " in " + printable(file));
       return *read;
     }
     if (read.error().code == Code::usage) return usage(file + ": " + read.error().message);
-    doubtful.doubt = "is no name: " + printable(file) + " is a file, and " + read.error().message;
+    doubtful.doubt =
+        "is not a name: " + printable(file) + " is a file, and " + read.error().message;
   }
   return doubtful;
 }
@@ -248,16 +250,16 @@ CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
     }
     if (people.could_be(name)) {
       if (people.knows(name.substr(0, name.find('@')))) continue;
-      observer.warn("a provider may vouch for " + quoted_name(name) + ", and no node can tell" +
-                    meant_by(name, people));
+      observer.warn("an identity provider may know " + quoted_name(name) +
+                    ", but the nodes can't check that" + meant_by(name, people));
       continue;
     }
     const bool is_address = name.find('@') != std::string::npos;
     if (!people.can_tell()) {
-      observer.warn("nobody could tell whether there is a person called " + quoted_name(name));
+      observer.warn("could not check whether there is a person called " + quoted_name(name));
     } else if (is_address && names_somebody) {
       // Other quorums may write attestations for the same gateways.
-      observer.warn("no node here calls anybody " + quoted_name(name) +
+      observer.warn("no node here uses the name " + quoted_name(name) +
                     ": the entry only has an effect at gateways that use this name");
     } else {
       return usage("no node knows anybody called " + quoted_name(name) + meant_by(name, people),

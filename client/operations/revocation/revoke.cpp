@@ -67,8 +67,7 @@ void warn_of_outcome(const revocation::Outcome& outcome, const Observer& observe
   if (outcome.has_begun_batches)
     observer.warn(
         "the list has batches from now on: a timer that runs an older release can still renew it, "
-        "but "
-        "makes no CRL any more");
+        "but can no longer make CRLs");
   std::set<std::string> older;
   for (const revocation::Holders& holders : outcome.holders)
     older.insert(holders.of_older_release.begin(), holders.of_older_release.end());
@@ -139,7 +138,7 @@ void write_results(Client& client, const ListRoot& root, const RevokeParams& par
       statement::list_document(stored.front().payload) != newest.front()->document) {
     return add_failure(out,
                        rejection("field_not_allowed",
-                                 "this home has refused the newest list, so no CRL is made of it",
+                                 "this home has refused the newest list, so no CRL is made from it",
                                  "the warning above says why")
                            .value(),
                        observer);
@@ -238,14 +237,15 @@ CommandResult<Revocation> postpone_renewal(Client& client, ListRoot& root,
   QUORATE_TRY(Revocation out,
               run_revocation(client, root, {params}, {{}, {}, Goal::Signing::when_needed}, {}));
   if (requested > 0)
-    add_failure(out,
-                rejection("pending",
-                          std::to_string(requested) +
-                              " certificates that subscribers asked to revoke are NOT revoked, "
-                              "because another revocation waits for approvals",
-                          "an operator runs `quorate approve --all`; the next run then enters them")
-                    .value(),
-                client.observer());
+    add_failure(
+        out,
+        rejection("pending",
+                  std::to_string(requested) +
+                      " certificates that subscribers asked to revoke are NOT revoked, "
+                      "because another revocation waits for approvals",
+                  "have an operator run `quorate approve --all`; the next run then adds them")
+            .value(),
+        client.observer());
   return out;
 }
 
@@ -272,21 +272,21 @@ CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
   out.subscribers = LeftRequests{admitted.postponed + held_back, admitted.over_capacity,
                                  requests.invalid, requests.failed};
   if (admitted.over_capacity > 0) {
-    add_failure(out,
-                {Exit::refused, "list_full",
-                 std::to_string(admitted.over_capacity) +
-                     " certificates that subscribers asked to revoke are NOT revoked, because half "
-                     "of the room is taken",
-                 "`quorate revoke --renew --batch` makes room for 100,000 of each root, and "
-                 "`quorate revoke FILE` can use the other half"},
-                client.observer());
+    add_failure(
+        out,
+        {Exit::refused, "list_full",
+         std::to_string(admitted.over_capacity) + " certificates that subscribers asked to revoke "
+                                                  "are NOT revoked, because the list is half full",
+         "`quorate revoke --renew --batch` makes room for 100,000 of each root, and "
+         "`quorate revoke FILE` can use the other half"},
+        client.observer());
   }
   if (!requests.failed.empty()) {
     add_failure(out,
                 {Exit::too_few, std::string(name(Code::unreachable)),
                  "the list is in force, but may lack what subscribers have asked to revoke at " +
                      joined(requests.failed),
-                 "start that front end; the next run enters what waits there"},
+                 "start that front end; the next run adds its pending revocations"},
                 client.observer());
   }
   out.is_complete = out.is_complete && !out.failure && admitted.postponed == 0;
@@ -321,7 +321,7 @@ CommandResult<attestation::Envelope> sign_list(Client& client, const ListRoot& r
   if (signing.is_forbidden)
     return rejection("list_incomplete",
                      "the list is in force, but the ledgers show further names or certificates of "
-                     "whom it names, which are NOT revoked",
+                     "the people on it, which are NOT revoked",
                      "unless its proposer left them out with --keep-servers or --except, run the "
                      "same `quorate revoke` again");
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(root.record.root));
@@ -359,7 +359,9 @@ CommandError explained(const Error& failure) {
         .value();
   }
   if (failure.code == Code::io)
-    return command_error(failure, "make room in the home, and run the same command again").value();
+    return command_error(failure,
+                         "free some disk space for the home, and run the same command again")
+        .value();
   if (failure.code != Code::busy) return command_error(failure).value();
   return {Exit::too_few, "too_few_holders", failure.message,
           "run the command again; `quorate audit show` shows who asks for the other lists"};
@@ -367,7 +369,7 @@ CommandError explained(const Error& failure) {
 
 CommandError over_capacity(const Outcome& outcome) {
   const statement::RevocationEntry& first = outcome.over_capacity.front();
-  std::string next = "wait until entries end: `quorate revoke --list` shows when";
+  std::string next = "wait until entries expire: `quorate revoke --list` shows when";
   if (certificate_in(first)) {
     next =
         "run the command again with --batch, which makes room for 200,000 certificates of a root";
@@ -389,14 +391,14 @@ CommandError too_few_holders(const Outcome& outcome, const std::string& list_roo
   for (const revocation::Holders& holders : outcome.holders) {
     if (holders.are_enough()) continue;
     roots.push_back(holders.root.root + " (" + std::to_string(holders.counted.size()) + " of the " +
-                    std::to_string(holders.needed()) + " that it takes)");
+                    std::to_string(holders.needed()) + " needed)");
     for (const auto& [member, reason] : holders.absent) {
       if (std::ranges::count(out.nodes, member, &NodeOutcome::node) > 0) continue;
       const bool does_not_trust =
           reason.code == Code::unknown_root || reason.code == Code::signature_invalid;
       out.nodes.push_back(
           {member, std::string(name(reason.code)),
-           does_not_trust ? "it does not heed the lists of " + list_root : reason.message});
+           does_not_trust ? "it does not trust the lists of " + list_root : reason.message});
       if (does_not_trust) {
         out.next = "`quorate root show " + list_root + " --format ssh > " + list_root +
                    ".pub`; the operator of " + member +
@@ -459,7 +461,7 @@ UncertainMatchText describe_doubt(const revocation::UncertainMatch& doubt) {
   }
   return {"the ledgers disagree about whose certificate " + doubt.certificate +
               " is, and it is NOT revoked: " + joined(claims),
-          "if it should end, " + command + "; --allow-gaps accepts every doubt and gap"};
+          "if it should be revoked, " + command + "; --allow-gaps accepts every doubt and gap"};
 }
 
 // Lists every doubt with its advice, so that one more run can settle them all.
@@ -538,9 +540,8 @@ void check_requests(const std::vector<Bytes>& requests, const SubscribedRoot& ro
   }
   if (invalid == 0) return;
   out.invalid += invalid;
-  observer.warn(
-      "WARNING: " + url + " has " + std::to_string(invalid) +
-      " revocation requests that do not hold, and are passed over; the first: " + printable(first));
+  observer.warn("WARNING: " + url + " has " + std::to_string(invalid) +
+                " invalid revocation requests, which are skipped; the first: " + printable(first));
 }
 
 Result<std::vector<Bytes>> fetch_waiting(io::Connection& connection, const std::string& url) {
@@ -611,10 +612,10 @@ CommandResult<Revocation> renew(Client& client, ListRoot& root, RevokeParams par
   if (carried) return out;
   CommandError error = std::move(carried).error();
   error.what.insert(0,
-                    "changes were NOT carried between the nodes, and no ACME front end of the "
-                    "policy was asked: ");
+                    "changes were NOT carried between the nodes, and no ACME front end in the "
+                    "policy was contacted: ");
   if (error.exit == Exit::refused)
-    error.next = "an operator admits this client to the group timers";
+    error.next = "ask an operator to admit this client to the group timers";
   add_failure(out, std::move(error), client.observer());
   out.is_complete = false;
   return out;
@@ -757,8 +758,8 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
   QUORATE_TRY(Revocation out, run_revocation(client, root, *order, std::move(goal), look_up));
   if (order->is_guessed)
     client.observer().warn(
-        "WARNING: this list was asked for in another home, so certificates may be missing from it: "
-        "run the same `quorate revoke` again");
+        "WARNING: this list was requested from another home, so certificates may be missing from "
+        "it: run the same `quorate revoke` again");
   if (only_checks && out.failure)
     out.failure->next +=
         ". The command to repeat is the proposer's `quorate revoke`: `approve` does not check a "

@@ -128,7 +128,7 @@ void LedgerLookUp::warn_of_each(const std::vector<std::string>& things, const st
   for (std::size_t i = 0; i < std::min(things.size(), most_lines); ++i)
     warn_once(std::string(before).append(things[i]).append(behind));
   if (things.size() > most_lines)
-    warn_once("and so for " + std::to_string(things.size() - most_lines) + " more");
+    warn_once("the same applies to " + std::to_string(things.size() - most_lines) + " more");
 }
 
 void LedgerLookUp::warn_of(const revocation::Certificates::Remarks& remarks) {
@@ -141,9 +141,10 @@ void LedgerLookUp::warn_of(const revocation::Certificates::Remarks& remarks) {
                ", which the person had only in the past, or which too few ledgers show in use: "
                "name it too if it is theirs");
   for (const auto& [node, count] : remarks.refuted) {
-    warn_once("WARNING: the ledger of " + node + " gives " + std::to_string(count) +
-              " certificates to a revoked person, but the requests' signatures are false or "
-              "another person's, so they stay valid. Check the people in that node's policy.toml");
+    warn_once(
+        "WARNING: the ledger of " + node + " attributes " + std::to_string(count) +
+        " certificates to a revoked person, but the requests' signatures are invalid or another "
+        "person's, so the certificates stay valid. Check the people in that node's policy.toml");
   }
   if (remarks.issued > 0) {
     warn_once("WARNING: " + std::to_string(remarks.issued) +

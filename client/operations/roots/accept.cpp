@@ -49,7 +49,7 @@ CommandResult<FoundCeremony> find_ceremony(const Client& client, const QuorumSna
   }
   const Result<ceremony::Id> id = ceremony::id_as_typed(typed, ids);
   if (id) return all.at(*id);
-  return command_error(id.error(), "`quorate status` shows the ceremonies that wait");
+  return command_error(id.error(), "`quorate status` shows the pending ceremonies");
 }
 
 CommandResult<WaitingFile> fetch_waiting(Client& client, const FoundCeremony& found) {
@@ -92,7 +92,7 @@ CommandResult<Done> check_has_handover(const Client& client, const WaitingFile& 
       std::string(name(Code::handover_pending)),
       "this reshare has no hand-over, although the members may be able to make one: afterwards the "
       "root may sign for revoked people, and replace what it has released",
-      "have it proposed again by this release; or, if that is meant, accept it with "
+      "have it proposed again with this release; or, if that is intended, accept it with "
       "--without-handover");
 }
 
@@ -188,9 +188,9 @@ CommandResult<OperatorResult> accept_ceremony(Client& client, const AcceptParams
   QUORATE_TRY(const FoundCeremony found, find_ceremony(client, snapshot, typed));
   if (found.waits_at.empty() && params.sends_nothing) {
     return rejection("not_waiting",
-                     "no node that answers waits for its operator to accept " +
+                     "no reachable node is waiting for its operator to accept " +
                          ceremony::short_id(found.id) + ", so nothing was saved",
-                     "`quorate status` shows the ceremonies that wait");
+                     "`quorate status` shows the pending ceremonies");
   }
   if (found.waits_at.empty()) return OperatorResult{.id = found.id, .open_at = found.open_at};
   (void)client.learn_roots(snapshot.answers);  // so that a root to be retired is shown by its name

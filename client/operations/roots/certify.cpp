@@ -66,8 +66,8 @@ CommandResult<std::vector<openpgp::SelfSignature>> self_signatures_to_sign(
     const std::string_view end = params.validity;
     QUORATE_TRY(self.expires, parse_end(end.substr(end.starts_with('+') ? 1 : 0), 36'600, now));
   } else if (entry.has_photo_end()) {
-    return usage("the key has a photo id with an end, which gpg uses if no user id has one",
-                 "give an end, such as -V +50y");
+    return usage("the key has a photo id with an expiry date, which gpg uses if no user id has one",
+                 "give an expiry, such as -V +50y");
   }
   QUORATE_TRY(const std::vector<std::string> ids, user_ids_to_certify(params, entry, stored));
   std::vector<openpgp::SelfSignature> all(ids.size() + (entry.has_direct_end() ? 1 : 0), self);
@@ -114,9 +114,9 @@ CommandResult<CertifyResult> certify_root(Client& client, const CertifyParams& p
   QUORATE_TRY(const EpochRecord record, client.root(params.name));
   if (record.purpose == x509::root_purpose) {
     if (!params.user_id.empty() || !params.reason.empty())
-      return usage(
-          "a user id and --revoke are for OpenPGP",
-          "an X.509 root keeps its subject; to end it, remove it from the clients that trust it");
+      return usage("a user id and --revoke are for OpenPGP",
+                   "an X.509 root keeps its subject; to withdraw it, remove it from the clients "
+                   "that trust it");
     QUORATE_TRY(const X509RootResult result, certify_x509_root(client, record, params));
     return std::visit([](const auto& alternative) { return CertifyResult(alternative); }, result);
   }
@@ -162,7 +162,7 @@ CommandResult<CertifyResult> add_self_signature(Client& client, const EpochRecor
   if (self.revoked == openpgp::Revoked::no && entry.expires() != 0 &&
       entry.expires() != self.expires)
     client.observer().warn(
-        "warning: for some tools the key still ends on " + statement::utc(entry.expires()) +
+        "warning: for some tools the key still expires on " + statement::utc(entry.expires()) +
         ": finish the requests for its other user ids, or run `quorate root certify " +
         record.root + "` again");
   if (output)

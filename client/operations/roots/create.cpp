@@ -108,7 +108,7 @@ CommandResult<Bytes> terms_of(const CaConstraintParams& params, std::string_view
 
 CommandResult<Bytes> terms_of(const CaConstraintParams& params, const x509::ExistingCa& ca) {
   if (!params.subject.empty() || !params.validity.empty())
-    return usage("an imported CA keeps the subject and the times of its certificate",
+    return usage("an imported CA keeps the subject and validity period of its certificate",
                  "leave --subject and -V out");
   if (params.is_issuing && !ca.allows_issuing)
     return usage("the certificate has path length 0, so no client would accept a CA below it",

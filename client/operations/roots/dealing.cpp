@@ -59,7 +59,7 @@ CommandResult<ceremony::Proposal> propose_dealing(const Client& client, const De
   QUORATE_TRY(ceremony::NewRoot root, root_to_deal(client.roster(), params));
   if (root.purpose != x509::root_purpose &&
       !statement::allows_rsa_without_constraints(root.purpose))
-    return usage("only a root of purpose x509-ca, apt, git, sums, rpm or cosign is dealt",
+    return usage("only a root of purpose x509-ca, apt, git, sums, rpm or cosign can be dealt",
                  "make other roots with `quorate root create`: then nobody ever holds their key");
   if (client.known_roots().find(root.name))
     return usage(
@@ -169,7 +169,7 @@ CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root, c
     const bool was_brought =
         std::ranges::count(earlier, proposal, &home::Proposals::Dealt::proposal) > 0;
     if (was_brought && known && known->terms == proposal.terms) return *known;
-    return usage(display(file) + " answers no proposal that is open in this home",
+    return usage(display(file) + " matches no proposal that is open in this home",
                  "use the home that wrote " + root +
                      ".to-dealer; a ceremony that has ended needs a new dealer");
   }
@@ -226,7 +226,7 @@ CommandResult<Dealer> offline_dealer(const keys::Source& source) {
 
 CommandResult<Done> check_dealer(const Dealer& dealer, const ceremony::Proposal& proposal) {
   if (proposal.is_rsa() != dealer.format.empty())
-    return usage("the proposal is for another kind of key than this dealer has",
+    return usage("the proposal is for a different kind of key than this dealer has",
                  "to import a key, start the dealer with --from FILE");
   if (dealer.format.empty()) return Done{};
   return check_key_purpose(proposal.purpose, dealer.format);
@@ -236,8 +236,9 @@ CommandResult<Done> check_dealer(const Dealer& dealer, const ceremony::Proposal&
 // signs any 64 bytes, which OpenPGP would accept as the hash of any document.
 CommandResult<Done> check_key_purpose(const std::string& purpose, const std::string& format) {
   if ((purpose == "minisign") != (format == "minisign"))
-    return usage("only keys of minisign can get the purpose minisign, and they can get no other",
-                 "for another purpose, make a new root with `quorate root create`");
+    return usage(
+        "only keys of minisign can have the purpose minisign, and they can have no other purpose",
+        "for another purpose, make a new root with `quorate root create`");
   if (format == "Nix" && purpose != "nix") return usage("a Nix key needs --purpose nix");
   if (format == "OpenPGP" && !fits_purpose(statement::Kind::openpgp_certificate, purpose))
     return usage("an OpenPGP key needs the purpose apt, git, sums or rpm",

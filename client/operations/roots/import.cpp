@@ -144,7 +144,7 @@ CommandResult<DealingOutcome> lead_import(Client& client, const Import& job, con
   if (job.ca && job.ca->root_id != proposal.root_id()) return usage(not_its_key);
   if (job.known && (job.known->root_id() != proposal.root_id() || job.known->terms != root.terms)) {
     return usage("there is a root " + root.name + " already, with another key" +
-                     (job.ca ? " or other terms" : ""),
+                     (job.ca ? " or other X.509 settings" : ""),
                  job.ca ? "choose another name; `quorate root chain` gives a root a new certificate"
                         : "choose another name");
   }

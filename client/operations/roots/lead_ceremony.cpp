@@ -300,7 +300,7 @@ CommandResult<Done> add_signature_file(const std::string& file, std::string_view
     }
     reason = holds.error().message;
   }
-  return usage(file + " does not sign the current proposal: " + reason,
+  return usage(file + " is not a signature of the current proposal: " + reason,
                "run the command without --admin-signature to see which file to sign");
 }
 

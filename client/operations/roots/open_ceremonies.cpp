@@ -155,7 +155,7 @@ void evaluate_openings(const std::vector<StepAnswer>& answers, OpenCeremony& cer
   if (proposal.kind == ceremony::Kind::reshare && dealers < proposal.base.threshold)
     std::ranges::for_each(leaving, wait_for);
   ceremony.failure =
-      refusals_of(refusing, "not every member takes the proposal for " + proposal.root);
+      refusals_of(refusing, "not every member accepted the proposal for " + proposal.root);
   if (!ceremony.failure) return;
   ceremony.failure->next =
       is_over(ceremony) ? "this ceremony can't continue: run the command again to propose a new one"

@@ -24,7 +24,7 @@ CommandResult<Done> check_all_have_shares(const Client& client, const QuorumSnap
     return command_error({Code::root_retired, record.root + " is retired at " + node});
   }
   return command_error(
-      {Code::share_missing, node + " has no share of " + record.root + " in its present epoch"},
+      {Code::share_missing, node + " has no share of " + record.root + " in its current epoch"},
       "`quorate root repair " + record.root + " --lost " + node + "` gives every member a new one");
 }
 

@@ -177,7 +177,7 @@ CommandResult<std::set<ed25519::Point>> spared_leavers(const Client& client,
     const CommandResult<ed25519::Point> node = typed_leaver(client, argument, pinned);
     if (!node || std::ranges::count(typed.all, *node, &Replacement::leaves) == 0)
       return usage("--without-ledger names \"" + printable(argument) +
-                   "\", which is no OLD of --replace");
+                   "\", which is not an OLD in --replace OLD=NEW");
     spared.insert(*node);
   }
   return spared;
@@ -235,17 +235,17 @@ std::vector<CommandError> finish_moving(Client& client, const TypedReplacements&
     leave("the new members may lack " + joined(out.undelivered),
           "run the same command again when all members answer");
   if (const auto silent = bring_new_cards(client, typed, out); !silent.empty())
-    leave(
-        "these members did not take the new card, and can't tell clients of it: " + joined(silent),
-        "run the same command again when they answer");
+    leave("these members did not accept the new card, and can't tell clients about it: " +
+              joined(silent),
+          "run the same command again when they answer");
   if (const auto lacking = copy_ledgers(client, typed, spared); !lacking.empty()) {
     const std::string names = joined(lacking, ",");
     std::string message;
     for (const std::string& leaver : lacking) message += shortfall_of_copy(client, leaver) + "; ";
     leave(
         message +
-            "`quorate revoke` needs a leaver's ledger for a year, and for ten where certificates "
-            "last longer",
+            "`quorate revoke` needs a departing node's ledger for a year, or for ten if "
+            "certificates last longer",
         "while it still runs: `quorate audit pull --nodes " + names +
             "`, as a client with the role auditor; if it is gone for good, add --without-ledger " +
             names + " to this command");

@@ -153,8 +153,8 @@ CommandResult<Done> welcome_members(Client& client, const EpochRecord& record, b
       handed = Unexpected(std::move(done).error());
   } else {
     client.observer().warn(
-        "warning: this reshare has no hand-over, so new members know no released names "
-        "and no retirements, and only those lists whose roots they heed already");
+        "warning: this reshare has no hand-over, so new members won't learn of released names or "
+        "retirements, and get only the revocation lists whose roots they already trust");
   }
   undone = republish(client, record);
   return handed;
@@ -174,18 +174,19 @@ std::pair<std::string, std::string> describe(const Client& client,
   if (obstacle.list_root) {
     const std::string list_root =
         name_of_list_root(client, *statement::root_id_of(*obstacle.list_root));
-    return {"too few members heed the revocation root " + list_root + " for it to believe them",
-            "if that root is yours: write `" + obstacle.list_root->line(list_root) +
-                "` to a file, and have the operator of " + obstacle.member.name +
-                " stop it and run `quorate-node list trust DIR FILE`"};
+    return {
+        "too few members trust the revocation root " + list_root + " for this node to rely on them",
+        "if that root is yours: write `" + obstacle.list_root->line(list_root) +
+            "` to a file, and have the operator of " + obstacle.member.name +
+            " stop it and run `quorate-node list trust DIR FILE`"};
   }
   if (obstacle.is_retirement) {
-    return {"too few members have taken a retirement or drill for it to believe them",
+    return {"too few members have accepted a retirement or drill for this node to rely on them",
             "finish it with `quorate root retire " + root + "`, or take it back with --take-back"};
   }
-  return {"too few of the present members can give it a note",
+  return {"too few of the current members can give it a hand-over note",
           "start the members that are down, and run `quorate root handover " + root +
-              "`; if they are gone for good, --without-handover goes on without what they knew"};
+              "`; if they are gone for good, --without-handover continues without their records"};
 }
 
 // Fails if more than `spared` of the members don't know afterwards what is revoked.
@@ -456,7 +457,7 @@ CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {
     if (snapshot == nullptr && !client.options().nodes.empty()) continue;
     const Error error = snapshot != nullptr && snapshot->problem
                             ? *snapshot->problem
-                            : Error{Code::epoch_behind, "it does not describe this epoch"};
+                            : Error{Code::epoch_behind, "it does not report this epoch"};
     out.nodes.push_back({node_name(client.roster(), member.identity),
                          std::string(quorate::name(error.code)), error.message});
   }

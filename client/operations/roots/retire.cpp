@@ -228,15 +228,15 @@ CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
   answers.insert(answers.end(), root.absent.begin(), root.absent.end());
   const ceremony::MemberSet& members = root.record.members;
   const std::string count = std::to_string(accepted_count) + " of " +
-                            std::to_string(members.members.size()) + " members have taken it" +
+                            std::to_string(members.members.size()) + " members have accepted it" +
                             (members.members.size() - accepted_count >= members.threshold
                                  ? ", and the others are enough to sign"
                                  : "");
   if (auto refused = refusals_of(answers, count)) {
-    refused->next =
-        refused->code == name(Code::administrators_missing)
-            ? administrators_advice(ceremony::retire_namespace, proposals.path(id))
-            : "each node takes it separately: to continue, run the same command without times";
+    refused->next = refused->code == name(Code::administrators_missing)
+                        ? administrators_advice(ceremony::retire_namespace, proposals.path(id))
+                        : "each node accepts it separately: to continue, run the same command "
+                          "without --from and --until";
     return Unexpected(*std::move(refused));
   }
   proposals.forget(id);

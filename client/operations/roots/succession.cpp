@@ -263,7 +263,7 @@ CommandResult<EpochRecord> create_root_like(Client& client, const RootParams& pa
                 identities_of(client.roster(), like.members, "--members"));
     if (existing->purpose != model.purpose || existing->algorithm() != model.algorithm() ||
         !has_members(existing->members, like.threshold.value_or(0), members))
-      return usage("there is a root " + like.name + " already, which is not like " + old,
+      return usage("there is a root " + like.name + " already, which does not match " + old,
                    "`quorate root show " + like.name + "` shows it; choose another name");
     client.observer().note("the root " + like.name + " exists already, and stays as it is");
     QUORATE_CHECK(certify_unless_certified(client, *existing, like.signers));

@@ -144,7 +144,7 @@ std::optional<NodeOutcome> absence_reason(const home::Roster& roster,
     }
     if (answer.description->protocol != encoding::Protocol::v1) return std::nullopt;
     return NodeOutcome{called, std::string(name(Code::unknown_kind)),
-                       "it is of an older release: upgrade it first"};
+                       "it runs an older release: upgrade it first"};
   }
   return NodeOutcome{called, std::string(name(Code::unreachable)),
                      "it is not in roster.toml, or not in --nodes"};
@@ -180,7 +180,7 @@ CommandResult<Done> check_releases(const home::Roster& roster, const QuorumSnaps
     if (description == nullptr || description->features.contains(feature)) continue;
     old.push_back(node);
     reasons.push_back({node_name(roster, node), std::string(name(Code::unknown_kind)),
-                       "it is of an older release: upgrade it first"});
+                       "it runs an older release: upgrade it first"});
   }
   if (old.empty()) return Done{};
   return Unexpected(CommandError{

@@ -30,7 +30,7 @@ CommandResult<std::string> certificates_of(Client& client, const EpochRecord& re
       client.observer().warn(
           "warning: this is the quorum's self-signed certificate, under which the CA's earlier "
           "certificates may not verify: `quorate root chain " +
-          record.root + " FILE` takes the real one");
+          record.root + " FILE` sets the real one");
   }
   QUORATE_TRY(const StoredCertificate own, fetch_x509_root(client, record, timeout));
   return x509::pem(x509::certificate_label, own.der);
@@ -39,12 +39,12 @@ CommandResult<std::string> certificates_of(Client& client, const EpochRecord& re
 CommandResult<std::string> trust_lines(const std::vector<EpochRecord>& roots,
                                        const std::string& signer, const std::string& hosts) {
   if (!is_printable(hosts) || hosts.find_first_of(" \"#") != std::string::npos)
-    return usage("--hosts takes patterns with commas between them, and no blanks",
+    return usage("--hosts takes comma-separated patterns, without spaces",
                  "such as --hosts '*.corp.example,10.0.*'");
   std::string text;
   for (const EpochRecord& record : roots) {
     if (statement::release_kind(record.purpose))
-      return usage("verifiers of " + record.root + " keep their keys in a form of their own",
+      return usage("verifiers of " + record.root + " store keys in their own format",
                    "give them what `quorate root show NAME --format F` prints for each root");
     if (record.purpose == "ssh-host-ca")
       text += "@cert-authority " + (hosts.empty() ? "*" : hosts) + " ";

@@ -20,7 +20,7 @@ CommandResult<std::string> scraped_address(const std::string& typed) {
   const Result<settings::Address> address = settings::parse_address(typed);
   if (!address || address->is_every_address() ||
       address->host.find_first_not_of(plain) != std::string::npos)
-    return usage("\"" + printable(typed) + "\" is no address that Prometheus can reach",
+    return usage("\"" + printable(typed) + "\" is not an address that Prometheus can reach",
                  "write it like alpha.example:9201");
   return address->text();
 }

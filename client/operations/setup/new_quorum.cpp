@@ -37,7 +37,7 @@ CommandResult<Done> wait_for_others(const Observer& observer,
       return done;
     const auto waited = std::chrono::steady_clock::now() - began;
     if (waited > seconds(3600)) {
-      done.error().next = "the same command goes on from here";
+      done.error().next = "run the same command again to resume";
       return done;
     }
     std::string line = "waiting: " + done.error().what;
@@ -69,7 +69,7 @@ CommandResult<Joined> join_as_operator(const home::Home& home, const Observer& o
   QUORATE_TRY(const home::Defaults before, home::load_defaults(home));
   if (before.key && !before.admin_key && !params.key && before.key->filename() != "operator")
     return usage("the home " + display(home.folder()) +
-                     " has an everyday key, and an operator needs one of their own",
+                     " has an everyday key, but an operator needs a separate key",
                  "name a new one with --key, or another home with --home");
   JoinParams joining{{home.folder()},
                      params.name,
@@ -96,13 +96,13 @@ NodeEntries entries_of_card(const wire::SignedNodeCard& node) {
 
 CommandResult<changes::QuorumSettings> settings_of(const NewQuorumParams& params) {
   if (!encoding::is_name(params.quorum))
-    return usage("a quorum's name has " + std::string(encoding::name_rule));
+    return usage("a quorum's name must have " + std::string(encoding::name_rule));
   const std::size_t count = params.hosts.size();
   changes::QuorumSettings settings{
       params.quorum, "", params.threshold.value_or(static_cast<std::uint16_t>(count / 2 + 1)), {}};
   QUORATE_TRY(settings.domain, policy::domain_as_typed(params.domain));
   if (count < 2 || count > statement::evidence_limit)
-    return usage("--hosts takes 2 to 16 hosts, and three survive a failure");
+    return usage("--hosts takes 2 to 16 hosts; you need three to survive a failure");
   if (settings.threshold > count) return usage("--threshold is more than the number of hosts");
   for (const std::string& typed : params.hosts) {
     QUORATE_TRY(changes::Host host, changes::parse_host(typed));
@@ -203,9 +203,9 @@ class Founding {
         return Done{};
       }));
       if (digits_of(typed) != digits_of(changes::offer_code(text))) {
-        observer_.warn(
-            "That is not the code of the node at " + host.address.text() +
-            ". Have it read out again. If it still differs, somebody else answers there: stop.");
+        observer_.warn("That is not the code of the node at " + host.address.text() +
+                       ". Have it read out again. If it still differs, stop: somebody else is "
+                       "answering at that address.");
         continue;
       }
       const Result<changes::ReadOffer> offer = changes::parse_offer(text, settings_, host);
@@ -265,7 +265,7 @@ class Founding {
   CommandResult<Done> list_founders() const {
     if (now_s() >= changes::founding_time(offers_) + statement::longest_life_s)
       return usage("this set-up began more than seven days ago",
-                   "everybody starts again: " + manual_page("docs/start/deploy.md"));
+                   "everybody must start again: " + manual_page("docs/start/deploy.md"));
     std::set<ed25519::Point> others;
     for (const changes::Offer& offer : offers_) others.insert(offer.operator_card.identity);
     others.erase(own_.identity);
@@ -301,7 +301,7 @@ class Founding {
         }))
       return *record;
     if (is_leader()) return lead_ceremony(client, snapshot, {proposal, signers});
-    return not_yet(offers_.front().operator_card.name + "'s command creates the roots");
+    return not_yet(offers_.front().operator_card.name + "'s command has yet to create the roots");
   }
 
   CommandResult<Done> create_roots(bool is_founded) {
@@ -416,7 +416,7 @@ class Founding {
             QUORATE_TRY(const Inboxes inboxes, Inboxes::open(client));
             inboxes.bring(root, request);
           }
-          return not_yet("the other operators sign the first trust bundle");
+          return not_yet("the other operators have yet to sign the first trust bundle");
         });
   }
 
@@ -443,7 +443,7 @@ class Founding {
               snapshot.of(std::ranges::find(offers_, own_, &changes::Offer::operator_card)->node);
           if (is_leader() || (own != nullptr && !own->health.lists.empty())) return Done{};
           return not_yet(offers_.front().operator_card.name +
-                         "'s timer signs the first revocation list");
+                         "'s timer has yet to sign the first revocation list");
         }));
     for (const Machine& machine : machines_) {
       QUORATE_TRY(const std::string left, machine.start_timer(done.link));
@@ -515,16 +515,16 @@ CommandResult<std::string> set_up_node(const ClientOptions& options, const Obser
   QUORATE_TRY(const home::QuorumLink link, home::parse_link(params.link));
   QUORATE_TRY(const changes::Host host, changes::parse_host(params.host));
   if (link.roster.find(host.name) != nullptr)
-    return usage("the quorum has a node " + host.name,
+    return usage("the quorum already has a node " + host.name,
                  "a new node needs a name of its own: NAME=HOST");
   params.machines.nodes = {host.name};
   QUORATE_TRY(const std::vector<Machine> machines, Machine::choose({host}, params.machines));
   const Machine& machine = machines.front();
-  QUORATE_CHECK(
-      observer.confirm({"The link has the check code " + check_code(link) +
-                            ". Whoever made it could rule your node.\nHave as many operators as "
-                            "can sign together read you theirs, from `quorate link`.\n",
-                        "trust", params.is_confirmed}));
+  QUORATE_CHECK(observer.confirm(
+      {"The link has the check code " + check_code(link) +
+           ". Whoever made it could control your node.\n"
+           "Have a threshold of operators read you their check code, from `quorate link`.\n",
+       "trust", params.is_confirmed}));
   QUORATE_TRY(const MadeHome new_home, make_home({options.home, {home::format(link)}}));
   QUORATE_CHECK(quorum_domain(new_home.home, link.domain));
   QUORATE_CHECK(trust_hosts(link, observer));
@@ -542,7 +542,7 @@ CommandResult<std::string> set_up_node(const ClientOptions& options, const Obser
         if (!client.is_operator()) return not_yet(params.name + " is not in the group operators");
         QUORATE_TRY(const auto session, ChangeSession::open(client));
         if (session->root().root_id() != link.followed_root)
-          return usage("the nodes follow another root than the link says");
+          return usage("the nodes follow a different root from the one in the link");
         if (!session->fetch_heads({host.timer_name()}).of(host.timer_name()).is_present())
           return not_yet(host.timer_name() + " is not admitted");
         return Done{};
@@ -557,7 +557,7 @@ CommandResult<std::string> set_up_node(const ClientOptions& options, const Obser
     if (details != client.node_details().end() && !details->second.caller.groups.empty())
       return Done{};
     QUORATE_CHECK(ChangeSession::open(client));
-    return not_yet("this computer brings the people and the policy to " + host.address.text());
+    return not_yet("this computer is copying the people and the policy to " + host.address.text());
   };
   QUORATE_CHECK(wait_with_client(options, observer, bring_changes));
   QUORATE_TRY(const std::string left, machine.start_timer(home::format(link)));

@@ -84,10 +84,10 @@ void warn_of_different_policies(const Client& client, const QuorumSnapshot& snap
   };
   const auto other = std::ranges::find_if(members, differs);
   if (other == members.end()) return;
-  client.observer().warn("warning: the policies differ at " +
-                         node_name(client.roster(), members.front()) + " and " +
-                         node_name(client.roster(), *other) +
-                         ", as after a mistyped domain; `quorate doctor` names the profiles");
+  client.observer().warn(
+      "warning: the policies differ at " + node_name(client.roster(), members.front()) + " and " +
+      node_name(client.roster(), *other) +
+      ", perhaps because of a mistyped domain; `quorate doctor` names the profiles");
 }
 
 CommandResult<Done> check_can_be_kept(const Client& client, const QuorumSnapshot& snapshot,
@@ -116,7 +116,8 @@ CommandResult<Done> check_can_be_kept(const Client& client, const QuorumSnapshot
       }))
     return usage(exists + "whose scope is only " + x509::text(scope), next);
   if (record.algorithm() != ceremony::Algorithm::rsa)
-    client.observer().warn("warning: " + record.root + " is no RSA root, so browsers reject it");
+    client.observer().warn("warning: " + record.root +
+                           " is not an RSA root, so browsers reject it");
   return Done{};
 }
 
@@ -262,7 +263,7 @@ CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params) 
   out.folder = params.folder.value_or(Path(client.roster().quorum + "-public"));
   if (std::error_code absent;
       std::filesystem::equivalent(out.folder, client.home().folder(), absent))
-    return usage("the files to hand out need another folder than the home, which has private keys");
+    return usage("the files to hand out need a folder other than the home, which has private keys");
   QUORATE_CHECK(usual_roots(params, client.roster()));
   QUORATE_TRY(QuorumSnapshot snapshot, take_snapshot(client));
   QUORATE_CHECK(client.learn_roots(snapshot.answers));

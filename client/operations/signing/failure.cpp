@@ -47,8 +47,8 @@ std::string advice_on_faults(const signing::Report& report) {
   }
   if (names.empty() || possible < report.threshold) return "";
   return names +
-         " can sign nothing now, whatever is asked: `quorate status` says what to fix; then "
-         "give the same command again";
+         " can't sign any request now: `quorate status` says what to fix; then run the same "
+         "command again";
 }
 
 std::string advice_on_refusals(const signing::Report& report) {
@@ -68,14 +68,14 @@ std::string advice_on_refusals(const signing::Report& report) {
            "replaces it";
   }
   if (code == number(Code::handover_pending)) {
-    return "a reshare is not finished: a client with the role operator runs `quorate root "
-           "handover` while the former members answer";
+    return "a reshare is not finished: have a client with the role operator run `quorate root "
+           "handover` while the former members are up";
   }
   if (code == number(Code::administrator_needed)) {
     return "if that is what you want, add --admin-key with the key of an administrator";
   }
   if (code == number(Code::batch_missing))
-    return "`quorate revoke --renew` brings the nodes the batch";
+    return "`quorate revoke --renew` sends the batch to the nodes";
   if (code == number(Code::epoch_ahead)) {
     return "the root has a newer epoch, which too few nodes of roster.toml confirm: ask the "
            "operators of its new members for their [[node]] entries, and add them there";
@@ -98,10 +98,10 @@ std::string advice_on_refusals(const signing::Report& report) {
            "operators to change the [[issuer]] in the policy";
   }
   if (code >= 200 && code < 300) {
-    return "the nodes do not accept this evidence: name another key with --key, or ask their "
+    return "the nodes do not accept these credentials: name another key with --key, or ask their "
            "operators to admit the card that `quorate join NAME` prints";
   }
-  if (code == number(Code::rate_limited)) return "ask again later";
+  if (code == number(Code::rate_limited)) return "try again later";
   if (code >= 300 && code < 400) {
     return "ask for what the nodes allow, or ask their operators to change the profile in "
            "the policy";
@@ -258,7 +258,7 @@ std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochR
     const Result<Path> saved_path = home::Blames(client.home()).keep(evidence);
     if (!saved_path) {
       client.observer().warn("the proof against " + node.name +
-                             " was not kept: " + saved_path.error().message);
+                             " was not saved: " + saved_path.error().message);
     } else if (!saved_path->empty()) {
       files.emplace(node.name, *saved_path);
     }

@@ -88,7 +88,7 @@ std::vector<std::string> environment_for(const std::string& nonce) {
 }
 
 Unexpected<CommandError> failed(const std::string& how) {
-  return command_error(Error{Code::tool_failed, "the command of --token-command " + how});
+  return command_error(Error{Code::tool_failed, "the command given with --token-command " + how});
 }
 
 // 0, or why it did not start.
@@ -141,8 +141,8 @@ CommandResult<std::string> read_token(const TokenSource& source, const std::stri
   if (claims->is_bound_to(nonce)) return token;
   const std::string audiences = joined(claims->audiences);
   return usage("the ID token is for another request: its nonce is \"" + claims->nonce +
-                   "\", and this request's " + nonce + "; in a CI job, its audience is \"" +
-                   audiences + "\", and this request's " + statement::token_audience(nonce),
+                   "\", but this request needs " + nonce + "; in a CI job, its audience is \"" +
+                   audiences + "\", but this request needs " + statement::token_audience(nonce),
                next);
 }
 

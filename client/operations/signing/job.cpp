@@ -379,7 +379,7 @@ std::optional<ceremony::EpochRecord> SuccessorQuery::finish() {
   auto successor = agreed_successor(client_, root_);
   if (successor) return *std::move(successor);
   client_.observer().warn("warning: " + root_.root +
-                          " is used, since its successor can't be: " + successor.error().what);
+                          " is used, since its successor is not usable: " + successor.error().what);
   return std::nullopt;
 }
 
@@ -413,7 +413,7 @@ CommandResult<Exit> with_root(Client& client, statement::Kind kind, RequestParam
   if (ended || !is_refused_by_root(ended.error())) return ended;
   if (repeat == Repeat::no) {
     std::string& advice = ended.error().next;
-    advice += (advice.empty() ? "--root " : "; --root ") + old.root + " asks the old root";
+    advice += (advice.empty() ? "--root " : "; --root ") + old.root + " uses the old root";
     return ended;
   }
   client.observer().warn("warning: " + next->root + " can't sign, so " + old.root +

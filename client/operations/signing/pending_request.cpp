@@ -115,7 +115,7 @@ class Wait {
         {Code::expired,
          std::string(end_s_ < statement_.not_after ? "the certificate" : "the request") +
              " expired at " + statement::utc(end_s_) + ", before it was approved"},
-        "ask again when an approver is there");
+        "try again when an approver is available");
   }
 
  private:
@@ -153,10 +153,11 @@ class Wait {
                   (is_by_file ? file : id));
     if (is_by_file)
       observer.note(
-          "  the nodes run an older release and pass no approvals on: send that file to the "
-          "approvers, and put the approved one in its place");
+          "  the nodes run an older release and do not relay approvals: send that file to the "
+          "approvers, and replace it with the approved one");
     if (certificate_end(statement_))
-      observer.note("  the certificate's end is fixed already, so the wait shortens its use");
+      observer.note(
+          "  the certificate's expiry is already fixed, so waiting leaves less time to use it");
     if (statement_.kind == statement::Kind::cosign) return;  // only cosign can finish it
     observer.note("  Ctrl-C ends the wait; `quorate request sign " +
                   (file_ == pending_file(client_, request_) ? id : file) + "` finishes it later");
@@ -218,7 +219,7 @@ class Wait {
     return rejection("declined",
                      enumerated(people, " and ") +
                          " declined the request, and nobody is left who could approve it",
-                     "talk to them, and ask again");
+                     "talk to them, and make the request again");
   }
 
   Client& client_;
@@ -316,18 +317,17 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
   refusal.what = "the request waits for approvals, and can be completed until " +
                  until(statement.not_after) + "; it is kept in " + display(saved_path);
   const std::string advice = advice_on_approvers(client, refusal);
-  refusal.next =
-      std::string(is_by_file ? "the nodes run an older release and pass no approvals on, so send "
-                               "the file there and back: "
-                             : "") +
-      (advice.empty() ? "the approvers named above" : advice + ". The approvers") +
-      " run `quorate approve " + id + "`, then `quorate request sign " +
-      (saved_path == pending_file(client, request) ? id : path) + "`";
+  refusal.next = std::string(is_by_file ? "the nodes run an older release and do not relay "
+                                          "approvals, so exchange the file by hand: "
+                                        : "") +
+                 (advice.empty() ? "the approvers named above" : advice + ". The approvers") +
+                 " run `quorate approve " + id + "`, then `quorate request sign " +
+                 (saved_path == pending_file(client, request) ? id : path) + "`";
 
   if (changes::is_joint(statement.kind) && client.is_operator()) {
     refusal.what = "the request " + id + " (" + std::string(statement::title(statement.kind)) +
                    ") waits for other operators until " + until(statement.not_after);
-    refusal.next = "they run `quorate approve --all`, which also finishes it";
+    refusal.next = "have them run `quorate approve --all`, which also finishes it";
     std::erase_if(refusal.nodes, [](const NodeOutcome& node) {
       return node.code == name(Code::approval_missing) ||
              node.code == signing::name(signing::SignerStatus::answered);

@@ -258,9 +258,10 @@ std::string advice_for_guest(const std::vector<NodeOutcome>& nodes) {
   };
   if (has_code(Code::revoked)) return "you or your key are revoked: ask an administrator";
   if (has_code(Code::requester_not_allowed))
-    return "if you lack a group, ask who runs the identity provider to add you, and log in again";
+    return "if you lack a group, ask whoever runs the identity provider to add you, and log in "
+           "again";
   if (has_code(Code::key_not_allowed))
-    return "name a key of another type with --key; a missing one is made";
+    return "name a key of another type with --key; it is created if it does not exist";
   if (has_code(Code::validity_not_allowed)) return "ask for less time with -V";
   if (has_code(Code::rate_limited, Code::busy, Code::outside_hours)) return "try again later";
   if (has_code(Code::not_yet, Code::expired, Code::token_expired))
@@ -313,7 +314,7 @@ CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord&
   // The usual advice is about keys and options, which a guest does not choose.
   if (report.outcome == signing::Outcome::refused) {
     error.what = "the nodes do not let you in with this login";
-    error.next = "their reasons stand above; " + advice_for_guest(error.nodes);
+    error.next = "their reasons are shown above; " + advice_for_guest(error.nodes);
   }
   return Unexpected(std::move(error));
 }
@@ -383,7 +384,7 @@ CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent) {
   if (option.empty()) return sent == Sent::now ? default_lifetime_s : saved_life_s;
   QUORATE_TRY(const std::uint64_t lifetime_s, parse_period(option));
   if (lifetime_s == 0 || lifetime_s > statement::longest_life_s) {
-    return usage("--life is " + option + ", and a request lives for at most 7d");
+    return usage("--life is " + option + ", but a request is valid for at most 7d");
   }
   return lifetime_s;
 }
@@ -392,7 +393,7 @@ CommandResult<statement::Statement> new_statement(const ceremony::EpochRecord& r
                                                   StatementParams params) {
   if (!fits_purpose(params.kind, record.purpose)) {
     return usage("the root " + record.root + " has the purpose " + record.purpose + ", and " +
-                     std::string(statement::title(params.kind)) + " needs one of the purpose " +
+                     std::string(statement::title(params.kind)) + " needs the purpose " +
                      std::string(statement::purpose(params.kind)),
                  "`quorate root list` shows the roots and their purposes");
   }
@@ -526,7 +527,7 @@ void note_others(const Observer& observer, const Signature& signature) {
   for (const NodeOutcome& node : signature.other_nodes) {
     // That a node is away is what a threshold is for; `quorate status` shows it.
     if (node.code == signing::name(signing::SignerStatus::unreachable)) continue;
-    observer.warn("beside the signature: " + node.node + " " + formatted(node));
+    observer.warn("signed, but note: " + node.node + " " + formatted(node));
   }
 }
 

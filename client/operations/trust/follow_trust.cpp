@@ -169,7 +169,8 @@ void note_refusal(const Client& client, const rpc::NodeTaken& answer,
   const Error& error = answer.newest.error();
   // `quorate status` reports nodes that are down, and the next sync sends them what they missed.
   if (error.code == Code::unreachable || error.code == Code::timed_out) return;
-  client.observer().warn(answer.node.name + " did not take " + description + ": " + error.message);
+  client.observer().warn(answer.node.name + " did not accept " + description + ": " +
+                         error.message);
 }
 
 // A home's chain begins with the bundle that it was first given, and a node needs all after its
@@ -294,7 +295,7 @@ CommandResult<TrustStore> open_trust_store(const ClientOptions& options) {
 CommandResult<Done> check_has_chain(const TrustStore& stored_trust) {
   if (stored_trust.chain()) return Done{};
   return usage(
-      "this client follows no chain of trust bundles yet",
+      "this client does not follow a chain of trust bundles yet",
       "run `quorate trust init --sha256 …` with a bundle's hash from somebody you trust; or make a "
       "quorum's first bundle with `quorate trust draft` and `quorate trust propose`");
 }
@@ -458,7 +459,7 @@ CommandResult<Done> HomeLists::check_has_newest() const {
   if (stored_.lists()->number() >= highest) return Done{};
   return rejection("stale",
                    "the revocation list " + std::to_string(highest) +
-                       " is signed, but this home could not take it: the warning above says why",
+                       " is signed, but this home could not accept it: the warning above says why",
                    "if a batch is missing, start the nodes that are down, or copy its file from "
                    "the keeper's trust folder to " +
                        display(stored_.folder().folder()));

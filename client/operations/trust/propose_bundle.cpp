@@ -86,10 +86,10 @@ class PendingBundle {
     }
     if (holders >= needed) return Done{};
     return command_error(
-        {Code::too_few_nodes, "the trust bundle " + std::to_string(contents_.version) +
-                                  " is signed and kept in this home, but too few nodes took it: " +
-                                  std::to_string(holders) + " of the " + std::to_string(needed) +
-                                  " that are needed"},
+        {Code::too_few_nodes,
+         "the trust bundle " + std::to_string(contents_.version) +
+             " is signed and stored in this home, but too few nodes accepted it: " +
+             std::to_string(holders) + " of the " + std::to_string(needed) + " that are needed"},
         "don't propose another: `quorate trust update` sends it again; a node that follows no "
         "bundles yet first needs `quorate-node bundle trust DIR " +
             to_hex(hash) + "`");

@@ -109,7 +109,8 @@ Result<std::optional<RootSource>> source_in(const QuorumAnswers& view,
               }));
   if (!record) {
     return fail(Code::unknown_root,
-                "this node is a member of no root of the purpose access, and says nothing alone");
+                "this node is not a member of any root with the purpose access, and can't vouch on "
+                "its own");
   }
   return std::optional<RootSource>(
       RootSource{root.trust.name, std::move(home), *std::move(record), node});
@@ -195,8 +196,7 @@ Result<ProfileKey> choose(const Ballot<ProfileKey>& ballot, const std::string& w
     if (support.roots.size() == roots) names.insert(key.first);
   }
   if (names.size() == 1) return *best;
-  return fail(Code::profile_unknown,
-              "several profiles may fit, and one has to be named: " + joined(names));
+  return fail(Code::profile_unknown, "several profiles may apply, so name one: " + joined(names));
 }
 
 }  // namespace

@@ -252,7 +252,7 @@ void Gathering::Work::take(RootResult result) {
     const attestation::Endorsements vouching = judge(next);
     if (next.signatures.size() > attestation::signature_count_limit) {
       outcome.kind = Kind::not_needed;
-      outcome.reason = "an attestation has room for 16 signatures";
+      outcome.reason = "an attestation holds at most 16 signatures";
     } else if (vouching.names.contains(outcome.root)) {
       envelope_ = std::move(next);
     } else {
@@ -483,7 +483,7 @@ void RootRequest::on_caught_up() {
   catching_up_.reset();
   if (record.members.find(*source_.node) == nullptr) {
     refuse({source_.root, Kind::refused, std::string(name(Code::not_a_member)),
-            "this node is no member of the root " + record.root + " any more"});
+            "this node is not a member of the root " + record.root + " any more"});
     return;
   }
   signing::Names names;
@@ -507,7 +507,7 @@ void RootRequest::on_shown(const rpc::RequestPresenter::Reports& reports) {
   }
   if (reports.empty()) {
     told_({{source_.root, Kind::unreachable, std::string(name(Code::too_few_nodes)),
-            "its verdict can be had only while enough nodes of its quorum answer"}});
+            "its verdict is available only while enough nodes of its quorum answer"}});
     return;
   }
   const NodeReport& report = reports.front();

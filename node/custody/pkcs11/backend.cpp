@@ -166,7 +166,7 @@ class TokenBackend final : public Backend, private ResidentShares {
     const bool was_call_late = engine_->has_late_call();
     if (key.kind == KeyKind::share) QUORATE_CHECK(destroy_resident(key));
     QUORATE_CHECK(sealing().shares == Sealing::Shares::seal_key ? is_well() : destroy_own(key));
-    if (was_call_late) return fail(Code::token_busy, "the token has not ended an earlier call");
+    if (was_call_late) return fail(Code::token_busy, "the token has not finished an earlier call");
     return Done{};
   }
 
@@ -320,7 +320,7 @@ class TokenBackend final : public Backend, private ResidentShares {
 
 Result<std::unique_ptr<Backend>> open(const Config& config) {
   if (config.sessions == 0 || config.sessions > 64) {
-    return fail(Code::configuration, "custody takes 1 to 64 sessions with the token");
+    return fail(Code::configuration, "the number of token sessions must be 1 to 64");
   }
   QUORATE_TRY(std::shared_ptr<Module> module, Module::load(config.token.module_path));
   void* functions = config.shim ? config.shim(module->functions()) : module->functions();

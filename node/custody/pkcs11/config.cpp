@@ -78,7 +78,7 @@ Result<TokenUri> parse_uri(const std::string& text) {
   // would disclose the PIN.
   if (parsed == P11_KIT_URI_OK && p11_kit_uri_get_pin_value(uri.get()) != nullptr) {
     return fail(Code::configuration,
-                "the token's URI has a pin-value: a PIN does not belong into a configuration file; "
+                "the token's URI has a pin-value: a PIN does not belong in a configuration file; "
                 "use pin-source=file:/path, and change the PIN");
   }
   if (parsed != P11_KIT_URI_OK) return wrong("can't be read");

@@ -20,7 +20,7 @@ constexpr std::size_t max_handles = 1024;
 
 Health suspect(const Problem& problem) {
   return {State::suspect,
-          "the token answers " + problem.text + "; the node keeps trying, look at the device"};
+          "the token answers " + problem.text + "; the node keeps trying, check the device"};
 }
 
 // Returns the health of a logged-in token, with a warning if its PIN is locked or nearly so.
@@ -61,7 +61,8 @@ Result<Bytes> SessionWrapper::wrap(const KeyId&, const DataKey& data_key, ByteVi
 }
 
 Result<DataKey> SessionWrapper::unwrap(const KeyId&, ByteView wrapped, ByteView aad) {
-  if (!is_wrapped_size(way_, wrapped.size())) return fail(Code::blob_damaged, "a wrong length");
+  if (!is_wrapped_size(way_, wrapped.size()))
+    return fail(Code::blob_damaged, "the wrapped data key has a wrong length");
   Answer<DataKey> data_key = session_.unwrap(key_, wrapped, aad);
   if (!data_key) return Unexpected(error_of(data_key.error()));
   return *std::move(data_key);
@@ -116,7 +117,7 @@ Health Connection::link(const Module::Use& use) {
   const Answer<ObjectHandle> key = session->find_one(seal_key());
   if (!key && key.error().remedy == Remedy::missing) {
     return {State::key_missing,
-            "the token is there, and " + key.error().text +
+            "the token is present, but " + key.error().text +
                 ": was the token initialised again? The node never creates a replacement"};
   }
   if (!key) return suspect(key.error());
@@ -178,7 +179,7 @@ Health Connection::refused(const Pin& pin, const Problem& problem) {
   }
   refused_state_ = problem.code == CKR_PIN_LOCKED ? State::pin_locked : State::pin_refused;
   return {refused_state_, refused_state_ == State::pin_locked
-                              ? std::string(pin_is_locked) + ", then write " + pin.origin + " anew"
+                              ? std::string(pin_is_locked) + ", then write " + pin.origin + " again"
                               : "the token refused " + pin.origin + " (" + problem.text +
                                     "); it is not tried again until it changes" +
                                     advice_on_marks(pin, config_.pin_text)};
@@ -243,7 +244,8 @@ Answer<Done> Connection::check_canary(const Session& session) const {
   if (!key) return Unexpected(key.error());
   SessionWrapper wrapper(session, *key, sealing_->way);
   if (const Status opened = open_canary(wrapper, seal_key(), sealing_->canary); !opened) {
-    return problem(Remedy::suspect, "the canary does not open: " + opened.error().message);
+    return problem(Remedy::suspect,
+                   "the token can't decrypt the node's test value: " + opened.error().message);
   }
   return Done{};
 }

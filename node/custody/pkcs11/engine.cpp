@@ -75,7 +75,7 @@ Health Engine::health() const {
   const Heartbeat::Span silence = pulse_.silence(Clock::now());
   if (silence > connection_.config().longest_silence) {
     return {State::suspect,
-            "the token has not answered for " + format_seconds(silence) + "; look at the device"};
+            "the token has not answered for " + format_seconds(silence) + "; check the device"};
   }
   const std::string slow = pulse_.note();
   if (!slow.empty()) current.note += (current.note.empty() ? "" : "; ") + slow;
@@ -228,7 +228,7 @@ std::optional<Problem> Engine::attempt(Job& job, std::optional<Session>& session
 Engine::Outcome Engine::judge(Job& job, const Problem& problem, const Module::Use& use) {
   switch (problem.remedy) {
     case Remedy::wait:
-      return {fail(Code::token_busy, "the token has no session to give (" + problem.text +
+      return {fail(Code::token_busy, "the token has no free session (" + problem.text +
                                          "): does another program hold them all?"),
               true};
     case Remedy::stop_login:
@@ -255,8 +255,9 @@ Engine::Outcome Engine::judge(Job& job, const Problem& problem, const Module::Us
     return {fail(Code::internal, problem.text)};
   }
   if (is_healthy) {
-    complain(problem.text + ", while the token opens its canary");
-    return {fail(job.declined(), problem.text + ", while the token opens its canary")};
+    complain(problem.text + ", although the token can decrypt the node's test value");
+    return {fail(job.declined(),
+                 problem.text + ", although the token can decrypt the node's test value")};
   }
   reconnect(problem.text);
   return {fail(Code::token_suspect, problem.text)};

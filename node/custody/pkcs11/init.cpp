@@ -79,7 +79,7 @@ Attempt<Sealing> try_way(const Site& site, ObjectHandle key, Sealing sealing) {
   Result<Bytes> canary = seal_canary(wrapper, seal_key, *site.entropy);
   if (!canary) return Unexpected(canary.error().message);
   if (const Status opened = open_canary(wrapper, seal_key, *canary); !opened) {
-    return Unexpected("what it sealed does not open: " + opened.error().message);
+    return Unexpected("it can't decrypt what it encrypted: " + opened.error().message);
   }
   sealing.canary = *std::move(canary);
   return sealing;
@@ -138,7 +138,7 @@ Attempt<Chosen> try_mode(const Site& site, const std::vector<WrapVariant>& ways,
   }
   if (params.existing_key.empty()) {
     if (const auto destroyed = session->destroy(key.handle); !destroyed) {
-      reason += ", and the key of this trial stays in the token (" + destroyed.error().text + ")";
+      reason += ", and the test key stays in the token (" + destroyed.error().text + ")";
     }
   }
   return Unexpected(reason);
@@ -309,8 +309,8 @@ Status remove_token_keys(const TokenUri& token, const PinSource& pin_source, con
   const Status removed = remove();
   if (removed) return Done{};
   return fail(removed.error().code, "the seal key with the id " + to_hex(sealing.seal_key) +
-                                        " stays in the token, of no use to anybody (" +
-                                        removed.error().message + ")");
+                                        " stays in the token, unused (" + removed.error().message +
+                                        ")");
 }
 
 }  // namespace quorate::custody::pkcs11

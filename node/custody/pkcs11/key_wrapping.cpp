@@ -312,7 +312,7 @@ Answer<DataKey> Session::decrypt_oaep(ObjectHandle key, ByteView ciphertext) con
   if (sealing_->way == WrapVariant::oaep_here && size <= longest_modulus) {
     std::optional<DataKey> data_key =
         oaep_remove(ByteView(opened.expose()).first(size), ciphertext.size());
-    if (!data_key) return problem(Remedy::suspect, "what C_Decrypt gave is no padded data key");
+    if (!data_key) return problem(Remedy::suspect, "C_Decrypt did not return a padded data key");
     return *std::move(data_key);
   }
   if (size != data_key_size) {

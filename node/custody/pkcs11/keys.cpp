@@ -326,7 +326,7 @@ Answer<RsaPublicKey> Session::public_key_of(ObjectHandle key) const {
     if (!halves) return Unexpected(halves.error());
     for (const ObjectHandle half : *halves) sources.push_back(half);
   }
-  return problem(Remedy::report, "the token does not tell the public half of the key pair");
+  return problem(Remedy::report, "the token does not return the public half of the key pair");
 }
 
 Answer<std::vector<ObjectHandle>> Session::find_resident(const KeyId& key,

@@ -43,9 +43,9 @@ Result<Slot> find_token(void* functions, const TokenUri& token) {
     others.append("\" with serial ").append(serial);
   }
   if (same_label) {
-    return fail(Code::token_wrong, "the token \"" + token.label + "\" has another serial than " +
+    return fail(Code::token_wrong, "the token \"" + token.label + "\" does not have the serial " +
                                        token.serial +
-                                       ": it is another one, or was initialised anew");
+                                       ": it is a different token, or was initialised again");
   }
   return absent("is it plugged in, and its folder in place?" +
                 (others.empty() ? "" : " The module shows " + others));

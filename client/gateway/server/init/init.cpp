@@ -78,7 +78,8 @@ CommandResult<Done> write_unless_edited(const std::vector<GeneratedFile>& files,
   }
   if (!edited.empty())
     return usage(
-        "nothing is changed, because files were edited; their new texts are in " + joined(edited),
+        "nothing was changed, because files were edited by hand; their new versions are in " +
+            joined(edited),
         "merge each into its file, with its first line, and run the same command again");
   for (const GeneratedFile& file : changed) {
     QUORATE_CHECK(operations::make_public_folder(file.path.parent_path()));
@@ -187,7 +188,7 @@ class Init {
       QUORATE_TRY(const attestation::Site site, attestation::parse_site(url));
       if (site.has_tls() == (setup_.proxy == "none"))
         return usage(
-            "--proxy none, which is for trials, and a site like http://127.0.0.1:8180 belong "
+            "--proxy none (for trials) and a site like http://127.0.0.1:8180 can only be used "
             "together");
       if (own.app.empty() && !site.is_ssh() && site.has_tls())
         return usage("give --app: where does the application of " + url + " listen?");
