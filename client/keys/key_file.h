@@ -41,7 +41,8 @@ struct Source {
   // --passphrase-file: its first line, read only if the key is locked. Without it the terminal is
   // asked, without echo, up to three times.
   std::optional<std::filesystem::path> passphrase_file = {};
-  // --subkey: which key of an OpenPGP file, by fingerprint or long id. Needed where several can sign.
+  // --subkey: which key of an OpenPGP file, by fingerprint or long id. Needed where several can
+  // sign.
   std::string choice = {};
 };
 

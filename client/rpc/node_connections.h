@@ -1,7 +1,8 @@
 // The nodes of a roster, reached from one thread: links to all of them, one loop, and a clock for
 // the cores.
 //
-//   QUORATE_TRY(const auto quorum, NodeConnections::make(identity, nodes));   begins to connect to all
+//   QUORATE_TRY(const auto quorum, NodeConnections::make(identity, nodes));
+//       (begins to connect to all)
 //   describe(*quorum, ...)          description.h     what each says of itself
 //   Signing signing(*quorum, ...)   signing.h         one signature
 //   lead(*quorum, ...)              leading.h         one ceremony

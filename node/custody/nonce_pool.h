@@ -2,7 +2,8 @@
 // each unused nonce pair, and by removing a pair before it is used. Pairs cannot be serialized, so
 // a restart empties the pool, and an unused pair expires after ten minutes.
 //
-//   auto commitments = pool.fill(owner, 8, EvictionPolicy::oldest, clocks, [&] { return generate(); });
+//   auto commitments =
+//       pool.fill(owner, 8, EvictionPolicy::oldest, clocks, [&] { return generate(); });
 //   auto pair = pool.take(owner, commitment, clocks);  // The pool's copy is wiped.
 //
 // All pairs are stored in one slab of guarded memory, which child processes do not inherit. The

@@ -1,8 +1,10 @@
 // What a node does between batches, so that it can run for years: it prunes its working tables, and
 // lets its ledger age (node/ledger/aging.h).
 //
-//   QUORATE_CHECK(maintenance.load(time, vouched));     // the clock can now be held against the horizon
-//   QUORATE_CHECK(maintenance.begin(time));             // in the start's transaction, after the migration
+//   // the clock can now be held against the horizon
+//   QUORATE_CHECK(maintenance.load(time, vouched));
+//   // in the start's transaction, after the migration
+//   QUORATE_CHECK(maintenance.begin(time));
 //   while (maintenance.work(time, ages)) ...            // between batches, and every second
 //   QUORATE_CHECK(maintenance.keep());                  // in the stop's transaction
 //
@@ -17,10 +19,13 @@
 // Of the replicas that share a database, one is the keeper and does this work, in its turns at the
 // lock:
 //
-//   QUORATE_CHECK(maintenance.read_again());            // in any turn, after another replica has committed
-//   if (!maintenance.is_due(time)) return;              // outside of a turn; if it is due, take one
+//   // in any turn, after another replica has committed
+//   QUORATE_CHECK(maintenance.read_again());
+//   // outside of a turn; if it is due, take one
+//   if (!maintenance.is_due(time)) return;
 //   is_keeper ? maintenance.work(time, ages) : maintenance.watch(time);
-//   maintenance.stand_by(time);                         // after the turn, unless it worked and ended well
+//   // after the turn, unless it worked and ended well
+//   maintenance.stand_by(time);
 //
 // The files of up to 64 segments are checked every 10 seconds. Archiving waits while a file of the
 // newest segment is missing, since its disk may not be mounted.

@@ -2,7 +2,8 @@
 // docs/reference/policy.md is the operator's page.
 //
 //   QUORATE_TRY(Policy policy, Policy::load(text, "policy.toml"));
-//   validate_evidence(request, statement, policy, tokens)   2xx; a Policy is the node's list of people
+//   validate_evidence(request, statement, policy, tokens)
+//       (2xx; a Policy is the node's list of people)
 //   Decision decision = policy.judge(facts, limits);     200, 205, 3xx, and last of all 22x, 231
 //
 // What no profile allows is refused. A decision comes with the file's line that settled it, so that

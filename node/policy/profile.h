@@ -30,7 +30,8 @@ namespace quorate::policy {
 //
 //   judgement.person = policy.person_of_account(thumb);       nothing else of a Judgement is read
 //   Facts facts{statement, judgement, now_s, list};
-//   facts.way = Way::order;                                   stamp and look; at sign, Way::finalize
+//   facts.way = RequestPath::order;
+//       (stamp and look; at sign, RequestPath::finalize)
 //   Decision decision = policy.judge(facts, limits);          3xx; only `sign` takes the charges
 //   const AcmeRules* rules = policy.acme_rules(root, profile);    not null if judge() agreed
 

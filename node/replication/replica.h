@@ -2,7 +2,8 @@
 // the server's lock, and none serves from a database that lacks a commit which any of them has
 // acted on. docs/protocol/replicas.md has the rules and their reasons.
 //
-//   QUORATE_TRY(const Replica::LockedTransaction turn, replica->begin(settings, Length::usual, clock_ms));
+//   QUORATE_TRY(const Replica::LockedTransaction turn,
+//       replica->begin(settings, Length::usual, clock_ms));
 //   ...                                // read again what is stale; any number of transactions
 //   QUORATE_CHECK(replica->end());     // only now may anything of the turn leave the process
 //

@@ -1,10 +1,12 @@
 // The files that an operator writes in a node's directory, read together:
 //
-//   node.toml    policy.toml    policy.d/*.toml    people.d/NAME.toml    the key sets that issuers pin
+//   node.toml    policy.toml    policy.d/*.toml    people.d/NAME.toml
+//   and the key sets that issuers pin
 //
 //   QUORATE_TRY(Folder now, setup::load_folder(directory));
 //   const Changes changes = {{person_path("bob"), format(bob)}};
-//   QUORATE_TRY(Folder then, setup::load_folder(directory, changes));     // a trial: nothing is written
+//   // a trial: nothing is written
+//   QUORATE_TRY(Folder then, setup::load_folder(directory, changes));
 //   QUORATE_CHECK(setup::write(directory, changes));
 //
 // Errors are `configuration` and name the file and line; where two files clash, they name both.

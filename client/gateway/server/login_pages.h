@@ -1,7 +1,8 @@
 // The login pages at work: browsers' requests to the login handler (client/gateway/login), what the
 // login handler wants done to the provider and the roots, and the answers back. Decides nothing.
 //
-//   QUORATE_TRY(auto login, LoginPages::open(io, {settings, config, folder}, gateway, entropy, log));
+//   QUORATE_TRY(auto login,
+//       LoginPages::open(io, {settings, config, folder}, gateway, entropy, log));
 //   gateway.add_pages("/quorate/", *login, Guard::none);
 //   gateway.use(*login);
 //

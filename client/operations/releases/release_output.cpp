@@ -18,7 +18,8 @@
 namespace quorate::operations {
 namespace {
 
-// --beside: the user's gpg signs the same text in the same form, so that both signatures fit into one armour.
+// --beside: the user's gpg signs the same text in the same form, so that both signatures fit into
+// one armour.
 CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::string& key,
                                               const openpgp::Suite& suite) {
   QUORATE_TRY(const OpenFile in, temporary_file(bytes_of(text)));

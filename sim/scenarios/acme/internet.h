@@ -58,7 +58,8 @@ void write_files(Cluster& cluster, const Shape& shape);
 //
 //   const Subscriber alice(entropy);                       terms.account = alice.account();
 //   const Bytes csr = csr_for(server_key, terms.names);
-//   acme::Evidence evidence{order, alice.jwk(), alice.finalize(order, csr), {witness_of(node, order)}};
+//   acme::Evidence evidence{order,
+//       alice.jwk(), alice.finalize(order, csr), {witness_of(node, order)}};
 
 // A CSR in DER, with the names as its alternative names.
 inline Bytes csr_for(const ed25519::SigningKey& key, const std::vector<x509::Name>& names,

@@ -71,7 +71,8 @@ class Oracle {
     requests_[id].decliners.insert(person);
   }
 
-  // --- P20 and P5. One attempt at a time. `reached`: members that are up where its client seeks them.
+  // --- P20 and P5. One attempt at a time. `reached`: members that are up where its client seeks
+  // them.
   void attempt_begins(Attempt attempt, const Hosts& reached);
   // `revoked`: those whom this node must take for revoked (P17).
   void partial_given(Host host, const Names& revoked = {});

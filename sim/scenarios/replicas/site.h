@@ -71,7 +71,8 @@ class Site final : public Replicas {
   Site& operator=(const Site&) = delete;
   ~Site() override;
 
-  // --- replicas. A call for one that is down does nothing, and neither does a start of one that is up.
+  // --- replicas. A call for one that is down does nothing, and neither does a start of one that is
+  // up.
 
   const std::vector<Replica*>& replicas() const { return replicas_; }
   // A new machine, under the first name that no other has.
