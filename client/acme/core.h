@@ -153,7 +153,7 @@ struct RequestStamp {
   std::uint64_t timeout_ms;
 };
 // A node takes up to 10 s over it, so it must not stand before a stamp or a signature on a
-// connection. At most `looks_per_node` are under way at one node.
+// connection. At most `validations_per_node` are under way at one node.
 struct RequestValidation {
   NodeCallId call;
   std::string root;

@@ -6,7 +6,7 @@
 // in the order of their records is the quickest. Memory holds those that were found since
 // release():
 //
-//   QUORATE_TRY(Texts texts, Texts::open(replica, replica.room()));
+//   QUORATE_TRY(Texts texts, Texts::open(ledger_copy, ledger_copy.room()));
 //   for (each record) {
 //     texts.find(...);
 //     QUORATE_CHECK(texts.release());

@@ -1,8 +1,7 @@
 // A node's ledger on the auditor's disk: three files in HOME/audit.
 //
 //   NODE.leaves       every leaf, as a blob (u32 length ‖ bytes)           only ever appended to
-//   NODE.texts        raw16 salt ‖ blob for every text behind a salted hash
-//       (only ever appended to)
+//   NODE.texts        raw16 salt ‖ blob for each text behind a salted hash  only ever appended to
 //   NODE.checkpoint   how much of the two was pulled, when, and the node's signed checkpoint
 //
 // The checkpoint is replaced as a whole once the others are on disk. What lies behind its sizes is

@@ -27,7 +27,7 @@ struct NewRoot {
   std::uint16_t threshold;
   std::vector<ed25519::Point> members;  // identity keys; the first becomes participant 1, and so on
   std::uint64_t ttl_s = default_lifetime_s;
-  Bytes terms{};  // of an X.509 root: x509::Terms, encoded
+  Bytes terms{};  // of an X.509 root: x509::CaConstraints, encoded
 };
 
 // A proposal of kind `create`, epoch 1, with a random nonce: encode() of it is what administrators

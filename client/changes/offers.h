@@ -2,8 +2,8 @@
 // and the operators read each other its check code. Nothing in an offer counts before that code
 // matches.
 //
-//   offer  base64url(text settings ‖ u64 time ‖ blob node's card ‖ blob operator's card ‖ blob
-//          timer's card)
+//   offer  base64url(text settings ‖ u64 time ‖ blob node's card ‖ blob operator's card ‖
+//          blob timer's card)
 
 #pragma once
 

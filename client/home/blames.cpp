@@ -25,7 +25,7 @@ Path name_of(const ceremony::WrongPartial& evidence, const ed25519::Point& liar)
 }
 
 const ed25519::Point& identity_of(const ceremony::WrongPartial& evidence, frost::Identifier liar) {
-  return evidence.record.members.find(liar)->identity;  // judge() found it there
+  return evidence.record.members.find(liar)->identity;  // verify_blame() found it there
 }
 
 }  // namespace

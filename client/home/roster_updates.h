@@ -1,6 +1,6 @@
 // Lets a roster follow its quorum: new members, new addresses, and nodes that have left.
 //
-//   learned = follow(written, std::move(learned), {proven, {}, heard, now_s});
+//   learned = follow_roster(written, std::move(learned), {proven, {}, heard, now_s});
 //   const home::Roster roster = home::merged(written, learned);
 //
 // A card is taken only if it is for the roster's quorum, and its identity is a member of a proven

@@ -92,8 +92,8 @@ inline auto spilled_fields(InventoryEntry& certificate) {
 // A collection of certificates that may be larger than memory. It spills to temporary files as
 // `capacity` allows, and memory then grows only with the number of distinct names.
 //
-// `each()` detects renewals, and sets `replaced_by` and `State::replaced`. A certificate is
-// replaced if each of its names appears in a newer certificate of the same kind that has become
+// `each()` detects renewals, and sets `replaced_by` and `CertificateState::replaced`. A certificate
+// is replaced if each of its names appears in a newer certificate of the same kind that has become
 // valid, expires no earlier, is confirmed and is not revoked. The roots may differ. Personal
 // certificates must also have the same requester. Issuing CAs must also have the same key, because
 // a profile gives all of its CAs the same name.
@@ -127,7 +127,7 @@ struct CertificateFilter {
   std::string name = {};
   std::string root = {};
   // If set, selects only the certificates that need renewal within this many seconds: those that
-  // expire by then, are in `State::valid` and are not logins.
+  // expire by then, are in `CertificateState::valid` and are not logins.
   std::optional<std::uint64_t> ending_s = {};
   // Includes expired certificates. Together with `ending_s`, it selects every certificate whose
   // expiry lies within that many seconds before or after now.

@@ -8,7 +8,7 @@
 //   lead(*quorum, ...)              leading.h         one ceremony
 //
 // One of these at a time. A program with a loop of its own gives it to make(), and uses what does
-// not run it: Round (round.h), Showing (show_request.h), Signing::begin().
+// not run it: Round (round.h), RequestPresenter (show_request.h), Signing::begin().
 
 #pragma once
 

@@ -7,7 +7,7 @@
 //
 //   CatchUp catch_up({pinned, identities});
 //   for (const Question& question : catch_up.begin(now_ms)) driver.call(question);
-//   ...  // `handle()` each event, and a `EpochTick` at `wake_at()`, until `is_settled()`
+//   ...  // `handle()` each event, and an `EpochTick` at `wake_at()`, until `is_settled()`
 //   catch_up.newest();
 //
 // Anybody can make a valid transcript for any root key by inventing members. So a newer record with

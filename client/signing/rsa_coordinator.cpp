@@ -111,14 +111,15 @@ Status RsaCoordinator::take_proof(const PartialArrived& event) {
   if (event.partial != answer.message && convict(event.node, event.partial)) return Done{};
   if (!event.proof) return Done{};
   Status convicted = convict(event.node, event.proof);
-  // From `judge()`, `partial_invalid` means that the accusation is invalid: the proof verified.
+  // From `verify_blame()`, `partial_invalid` means that the accusation is invalid: the proof
+  // verified.
   if (convicted || convicted.error().code != Code::partial_invalid) return convicted;
   answer.proof = Proof::verified;
   return Done{};
 }
 
 // Excludes the node as `lied` if its partial and `proof` would convince a third party. Otherwise
-// returns the error of `judge()` and changes nothing.
+// returns the error of `verify_blame()` and changes nothing.
 Status RsaCoordinator::convict(Identifier node_id, const std::optional<encoding::Signed>& proof) {
   WrongPartial evidence{task_.record, task_.to_be_signed, {}, answers_.at(node_id).message, {},
                         proof};

@@ -5,8 +5,8 @@
 
 namespace quorate::vartime {
 
-// Raises `a` to (p-5)/8 = 2^252 - 3. `step(a, n, b)` must return a^(2^n)·b. Each `onesN` is a^(2^N
-// - 1).
+// Raises `a` to (p-5)/8 = 2^252 - 3. `step(a, n, b)` must return a^(2^n)·b. Each `onesN` is
+// a^(2^N - 1).
 template <typename Number, typename Step>
 Number root_power(const Number& a, Step step) {
   const Number ones2 = step(a, 1, a);

@@ -1,4 +1,4 @@
-// The last step of a ceremony: acting on its signed transcript (`ceremony::Certificate`).
+// The last step of a ceremony: acting on its `ceremony::SignedTranscript`.
 //
 // Activating an epoch destroys the node's previous share, and the transcript comes from an
 // untrusted client. Valid signatures prove only who signed, not that anybody holds a new share. Two

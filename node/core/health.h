@@ -57,7 +57,7 @@ class HealthCheck {
   const AcmeOrders& acme_;
   const policy::Policy& policy_ = in_force_.policy();
   containers::RateLimiter trials_ = limits::per_minute();  // per client
-  std::map<std::size_t, wire::HealthFault> failed_calls_;  // keyed by `Ask::index()`
+  std::map<std::size_t, wire::HealthFault> failed_calls_;  // keyed by `Call::index()`
   std::string disk_problem_;                               // as last seen by `note_answers()`
 };
 

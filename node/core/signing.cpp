@@ -269,7 +269,7 @@ void Signing::count_unknown_evidence(const Entry& entry, const Now& now) {
                                   number(evaluation.status.error().code) >= 200 &&
                                   number(evaluation.status.error().code) < 300;
   // An ACME front end is exempt, because it acts for many subscribers and one of them must not lock
-  // out the rest. `Judge` limits the validation results that it may submit instead.
+  // out the rest. `RequestValidator` limits the validation results that it may submit instead.
   const bool is_subscriber = evaluation.way == policy::RequestPath::finalize &&
                              clients_.has_role(entry.client, config::ClientRole::acme);
   if (is_unauthenticated && !is_subscriber) {

@@ -1,6 +1,6 @@
-// `VerdictWriter` persists the decisions of `Judge`. It writes the verdict to the ledger, and in
-// the same transaction applies the side effects of an approval, such as spending the commitment and
-// charging the policy's rate limits.
+// `VerdictWriter` persists the decisions of `RequestValidator`. It writes the verdict to the
+// ledger, and in the same transaction applies the side effects of an approval, such as spending the
+// commitment and charging the policy's rate limits.
 //
 // Every approval has a ledger record. Refusals must not let a client fill the disk, so they are
 // recorded only for authenticated requesters and within limits, and are otherwise just counted. A

@@ -24,7 +24,7 @@ struct Explanation {
 };
 
 // `pinned` has the texts of the issuers' key files, by their names. Tokens of other issuers are
-// taken at their word, and not_looked_at says so.
+// taken at their word, and `not_checked` says so.
 Explanation explain(const Policy& policy, const std::map<std::string, std::string>& pinned,
                     const statement::Request& request, std::uint64_t now_s);
 

@@ -88,7 +88,7 @@ Result<std::string> read_new_name(Section& section, const std::string& file,
 Result<std::vector<Item>> read_list(Section& section, std::string_view key,
                                     std::string_view expectation);
 
-// A duration up to `most`, which messages call `words`.
+// A duration up to `seconds`, which messages call `words`.
 struct Longest {
   std::uint64_t seconds;
   std::string_view words;

@@ -28,10 +28,9 @@ namespace quorate::policy {
 
 // [profile.acme]: how subscribers of ACME prove control of their names. The node's core asks:
 //
-//   judgement.person = policy.person_of_account(thumb);       nothing else of a Judgement is read
+//   judgement.person = policy.person_of_account(thumb);       no other field is read
 //   Facts facts{statement, judgement, now_s, list};
-//   facts.way = RequestPath::order;
-//       (stamp and look; at sign, RequestPath::finalize)
+//   facts.way = RequestPath::order;                           stamp and look; `finalize` at sign
 //   Decision decision = policy.judge(facts, limits);          3xx; only `sign` takes the charges
 //   const AcmeRules* rules = policy.acme_rules(root, profile);    not null if judge() agreed
 

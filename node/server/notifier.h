@@ -96,7 +96,8 @@ class Notifier {
   void use(std::vector<std::string> arguments);
   void send(Notification event);
 
-  // The last Outcome::failure, until a run succeeds with no event left in the queue; else empty.
+  // The last NotifyOutcome::failure, until a run succeeds with no event left in the queue; else
+  // empty.
   std::string failure() const;
 
  private:

@@ -217,7 +217,7 @@ class Sorted {
   std::uint64_t size() const { return sorter_.size(); }
   bool empty() const { return size() == 0; }
 
-  // As Sorter::each(). `take` returns nothing or a Status.
+  // As Sorter::each(). `callback` returns nothing or a Status.
   template <typename Take>
   Status each(const Take& callback) const {
     Bytes whole;

@@ -30,7 +30,7 @@ std::optional<ProcessInfo> process_info(pid_t process);
 std::vector<std::string> command_line_of(pid_t process);
 std::filesystem::path working_folder_of(pid_t process);
 
-// The device file of Info::terminal. Empty if there is none.
+// The device file of ProcessInfo::terminal. Empty if there is none.
 std::filesystem::path terminal_file(dev_t terminal);
 
 struct Peer {

@@ -79,7 +79,7 @@ class Section {
   // A text of which `holds` is true. `rule` says in words what is expected.
   Result<std::string> text(std::string_view key, bool (*holds)(std::string_view),
                            std::string_view rule);
-  // `least` <= value <= `most`. T can hold both.
+  // `min_value` <= value <= `max_value`. T can hold both.
   template <typename T = std::int64_t>
   Result<T> integer(std::string_view key, std::int64_t min_value, std::int64_t max_value) {
     QUORATE_TRY(const std::int64_t value, integer_between(key, min_value, max_value));

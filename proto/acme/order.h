@@ -76,8 +76,8 @@ inline constexpr std::array account_algorithms = {jose::Algorithm::rs256, jose::
 
 // What an order asks for, and the one statement that follows from it: docs/protocol/acme.md.
 //
-//   terms  u8 version=1 ‖ raw32 root id ‖ str root name ‖ str profile ‖ raw32 account ‖ raw16
-//          random ‖ u64 opened ‖ u64 valid_before ‖ u8 usages ‖ list(u8 tag ‖ blob name)
+//   terms  u8 version=1 ‖ raw32 root id ‖ str root name ‖ str profile ‖ raw32 account ‖
+//          raw16 random ‖ u64 opened ‖ u64 valid_before ‖ u8 usages ‖ list(u8 tag ‖ blob name)
 //
 // Version 2 has the same fields, and asks for a common name.
 
@@ -172,7 +172,7 @@ OrderId order_id(const Order& order);
 std::string id_text(const OrderId& id);
 std::optional<OrderId> id_of_text(std::string_view text);
 
-// `place` is that of the name in the terms, from 0, and below 100.
+// `index` is the position of the name in the order, from 0, and below 100.
 std::string token(const OrderId& id, std::size_t index);
 // The key authorization of RFC 8555 section 8.1: token ‖ "." ‖ THUMB.
 std::string proof(const OrderId& id, std::size_t index, const Account& account);

@@ -1,8 +1,8 @@
 // A wrong partial signature, signed by the node that sent it, and all that anybody needs to see it:
 // docs/protocol/ceremonies.md, "Blame".
 //
-//   Result<WrongPartial> evidence = decode_armour(file);      malformed, too_large, ...
-//   QUORATE_TRY(Guilt guilt, prove(*evidence));               who, of which root, in which session
+//   Result<WrongPartial> evidence = decode_armoured_blame(file);   malformed, too_large, ...
+//   QUORATE_TRY(Guilt guilt, prove_blame(*evidence));         who, of which root, in which session
 //
 // The certificate makes it portable. Every member of the ceremony has signed the record that the
 // verification shares come from, so its liar can't say that it held another share. Against a record

@@ -57,7 +57,7 @@ struct EpochRecord {
   MemberSet members;                           // with epoch and threshold
   std::variant<dkg::Commitments, RsaKey> key;  // Ed25519: A'_0 .. A'_(t-1)
   encoding::Hash transcript;
-  Bytes terms{};  // x509::Terms, encoded: version 2, of X.509 roots alone; else empty
+  Bytes terms{};  // x509::CaConstraints, encoded: version 2, of X.509 roots alone; else empty
 
   std::uint8_t version() const;  // as Proposal::version()
   Algorithm algorithm() const;

@@ -79,7 +79,7 @@ struct Proposal {
   bool follows_import = false;  // `imported_bit`
 
   // Version 2, of X.509 roots; version 3, of RSA roots for OpenPGP and cosign, has no terms.
-  Bytes terms{};                    // x509::Terms, encoded; empty in version 1
+  Bytes terms{};                    // x509::CaConstraints, encoded; empty in version 1
   std::uint16_t modulus_bits = 0;   // of an RSA root
   ByteArray<32> imported_rsa_id{};  // the root id of an RSA key that is imported; else zeros
   std::optional<rsa::Sharing> base_sharing{};  // of an RSA root that is refreshed or reshared

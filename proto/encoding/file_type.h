@@ -2,7 +2,7 @@
 // or CRL in PEM or DER, PKCS#12, PKCS#7, a key, a Java keystore, OpenSSL's index.txt, OpenPGP, and
 // more.
 //
-//   if (!found) return fail(Code::usage, encoding::wrong_file(content, Wanted::crl).value_or("…"));
+//   if (!found) return fail(Code::usage, wrong_file(content, FileType::crl).value_or("…"));
 //
 // It only words refusals: that it says nothing does not make a file good. No message holds anything
 // of the file, and copies of the content are wiped.

@@ -1,11 +1,11 @@
 // How Quorate speaks TLS: 1.3 only, ALPN `quorate/2` or `/1`, X25519, Ed25519, no resumption, no
 // tickets, no early data, no server name; both sides present one self-signed certificate.
-// docs/protocol/wire.md, "Channel". One Context serves all connections of one side of a process;
-// Stream uses it.
+// docs/protocol/wire.md, "Channel". One TlsContext serves all connections of one side of a process;
+// TlsStream uses it.
 //
 // There is no CA and no host name to check: OpenSSL's verification is replaced as a whole, so that
 // not one extension of a stranger's certificate is parsed for a decision. What replaces it is the
-// PeerCheck of the Stream: is this the key I want?
+// PeerCheck of the TlsStream: is this the key I want?
 
 #pragma once
 
@@ -47,7 +47,7 @@ class TlsContext {
   std::unique_ptr<boost::asio::ssl::context> tls_;
 };
 
-// One connection's judgement of its peer, tied to its SSL for the handshake. Stream owns it.
+// One connection's judgement of its peer, tied to its SSL for the handshake. TlsStream owns it.
 struct PeerDecision {
   PeerCheck check;
   std::optional<ed25519::Point> key;  // the peer's, once seen, also when it was refused

@@ -1,7 +1,7 @@
 // One TLS connection that carries frames; node and client use the same class.
 // docs/protocol/wire.md, "Channel".
 //
-//   auto stream = Stream::make(std::move(connected_socket), context, deadlines, check);
+//   auto stream = TlsStream::make(std::move(connected_socket), context, deadlines, check);
 //   stream->handshake([=](Status done) { ... });              // once, first
 //   stream->read_frame([=](Result<Bytes> message) { ... });   // one at a time, again after each
 //   stream->write_frame(message, [=] { ... });                // any number: queued in order
@@ -9,7 +9,7 @@
 //
 // Everything happens on the one thread that runs the socket's io_context, callbacks included, and
 // never inside the call that asked for it. A callback is called exactly once, and is forgotten
-// then, so it may own the Stream's owner. After the first failure the connection is closed, and
+// then, so it may own the TlsStream's owner. After the first failure the connection is closed, and
 // whatever is asked of it fails with the same error:
 //
 //   not_pinned    the peer has another key than PeerCheck wants, or does not take ours
@@ -52,7 +52,7 @@ struct Deadlines {
 
 class TlsStream : public std::enable_shared_from_this<TlsStream> {
  public:
-  // The socket is connected, or accepted. The context may go before the Stream does.
+  // The socket is connected, or accepted. The context may go before the TlsStream does.
   static std::shared_ptr<TlsStream> make(boost::asio::ip::tcp::socket socket,
                                          const TlsContext& context, Deadlines deadlines,
                                          PeerCheck check);

@@ -2,8 +2,8 @@
 // docs/protocol/ledger.md.
 //
 //   record  u8 version=1 ‖ u8 type ‖ raw32 node ‖ u64 time ‖ body
-//   leaf    raw16 salt ‖ record        the salt is drawn for this leaf alone (merkle_tree.h hashes
-//                                      it)
+//   leaf    raw16 salt ‖ record        the salt is drawn for this leaf alone
+//                                      (merkle_tree.h hashes it)
 //
 // The record of a verdict is also what the node signs (receipt.h), so that the verdict a
 // client holds and the one in the ledger cannot differ.

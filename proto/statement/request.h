@@ -9,7 +9,7 @@
 // Adding evidence changes the file and not the request's id, which is a hash of the statement
 // alone.
 //
-//   Result<Request> request = decode(bytes);               100, 101
+//   Result<Request> request = decode_request(bytes);       100, 101
 //   statement::parse(request->statement), …                100 to 106
 //   validate_evidence(…)                                      2xx: evidence.h
 

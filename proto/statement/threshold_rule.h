@@ -35,8 +35,8 @@ class Rule {
 
   // How many names it takes at least.
   std::size_t fewest() const { return fewest(whole_); }
-  // Calls `take` with every set that is enough and needs each of its names, each set once, until it
-  // says that it wants no more. There may be more of them than anybody can count.
+  // Calls `callback` with every set that is enough and needs each of its names, each set once,
+  // until it says that it wants no more. There may be more of them than anybody can count.
   enum class More { no, yes };
   using Take = std::function<More(const std::set<std::string>&)>;
   void each_smallest(const Take& callback) const;

@@ -75,7 +75,7 @@ Weight weight_of(const wire::HealthFault& fault) {
 void judge(const std::vector<Root>& roots, const std::vector<Node>& nodes,
            std::vector<Problem>& found) {
   std::vector<Problem> problems;
-  std::vector<std::vector<std::string>> names;  // for each of `said`
+  std::vector<std::vector<std::string>> names;  // for each of `problems`
   const auto add_problem = [&](const Root& root, Weight weight, const std::string& message) {
     const auto index = static_cast<std::size_t>(
         std::ranges::find(problems, message, &Problem::words) - problems.begin());

@@ -274,7 +274,7 @@ struct ToEndorse {
   }
 };
 
-// sign_each() needs a temporary folder, which one signature can do without.
+// sign_each_with_ssh_keygen() needs a temporary folder, which one signature can do without.
 Result<std::vector<ssh::Sshsig>> sign_messages(std::string_view name_space, const Path& key,
                                                const std::vector<Bytes>& messages) {
   if (messages.size() != 1)

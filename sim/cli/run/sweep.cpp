@@ -44,7 +44,7 @@ constexpr std::size_t failures_told = 5;
 struct Sweep {
   const char* name;
   std::function<SweptRun(Seed, const std::optional<CrashPoint>&)> run;
-  std::uint64_t weight = 1;  // for how many of `most` one of its runs counts
+  std::uint64_t weight = 1;  // for how many of `max_runs` one of its runs counts
   std::size_t nodes = 5;
   std::size_t kinds_of_points =
       1;  // that each node has; the steps of a command or leader come last

@@ -68,7 +68,7 @@ class Gateway {
 // what it takes, and tricks. What exactly they bring follows from the seed and the time.
 //
 //   Callers callers(seed, gateway.described());
-//   const Call call = callers.next(now_s);
+//   const GatewayCall call = callers.next(now_s);
 //   gateway.decide(call.envelope, now_s)
 
 struct GatewayCall {

@@ -56,10 +56,8 @@
 // - P17, stays revoked: After `revoke` has ended with 0, no threshold approves a request of that
 //   person. A node that holds her entry takes no login, order or approval of hers. Her living
 //   certificates are on the list and on every later list and CRL, and her key is on every KRL. A
-//   released
-//   name or a bundle's version gets no other content, and a retired root signs only CRLs. The CRLs
-//   of one revocation root
-//   have rising numbers.
+//   released name or a bundle's version gets no other content, and a retired root signs only CRLs.
+//   The CRLs of one revocation root have rising numbers.
 // - P18, nothing invented: No signed list adds what its requester may not add. No honest node takes
 //   a list of the adversary's own root. A search of all ledgers gives nobody's certificate to
 //   another person.
