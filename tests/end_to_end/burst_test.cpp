@@ -260,7 +260,7 @@ TEST_F(OnAFailingDisk, NothingIsSignedAfterASyncThatFailedUntilAllWasCopied) {
   std::filesystem::remove(fails_);
   EXPECT_EQ(sign(20).artifacts.size(), 20u);
   EXPECT_EQ(charlie()["trouble"], "");
-  EXPECT_THAT(run("cat charlie.log").out, HasSubstr("it goes on in"));
+  EXPECT_THAT(run("cat charlie.log").out, HasSubstr("and is now in"));
   EXPECT_TRUE(std::filesystem::exists(node("charlie") / "node.db.moved-2"));
 
   kill_node("charlie");

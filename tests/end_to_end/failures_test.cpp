@@ -67,7 +67,7 @@ TEST_F(Failures, ANodeWithoutItsTokenRefusesSaysWhyAndComesBackByItself) {
       1, "quorate sign --root files --force --json --timeout 2 --nodes alpha,charlie note.txt");
   EXPECT_EQ(refused.exit, 1) << shown(refused);
   EXPECT_EQ(codes_of(refused)["charlie"], "custody_unavailable") << shown(refused);
-  EXPECT_THAT(refused.complaints, HasSubstr("charlie can sign nothing now"));
+  EXPECT_THAT(refused.complaints, HasSubstr("charlie can't sign any request now"));
   EXPECT_EQ(sign("note.txt").exit, 0) << "the others go on";
   const Ended status = run("quorate status --json");
   const auto parsed = nlohmann::json::parse(status.out);

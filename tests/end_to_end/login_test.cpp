@@ -152,7 +152,7 @@ TEST_F(Login, IsForBrowsersAlone) {
 
 TEST_F(Login, WhomNoRootKnowsIsToldWhoRefusedAndWhy) {
   const Ended seen =
-      browse(log_in_as("bob") + "wait Too few vouch for you\nshot refused.png\ntext\n");
+      browse(log_in_as("bob") + "wait Your access was not approved\nshot refused.png\ntext\n");
   EXPECT_EQ(seen.exit, 0) << shown(seen) << logs();
   EXPECT_THAT(seen.out, HasSubstr("eu refuses requester_not_allowed"));
   EXPECT_THAT(seen.out, HasSubstr("us refuses requester_not_allowed"));
@@ -161,7 +161,8 @@ TEST_F(Login, WhomNoRootKnowsIsToldWhoRefusedAndWhy) {
 TEST_F(Login, AQuorumThatIsDownIsNamed) {
   ASSERT_EQ(run("quorate dev down --dir e").exit, 0);
   const Ended seen =
-      browse(log_in_as("alice") + "wait Too few can be reached\nshot down.png\ntext\n");
+      browse(log_in_as("alice") +
+             "wait Too few authorization servers can be reached\nshot down.png\ntext\n");
   EXPECT_EQ(seen.exit, 0) << shown(seen) << logs();
   EXPECT_THAT(seen.out, HasSubstr("eu vouches for you"));
   EXPECT_THAT(seen.out, HasSubstr("us can\u2019t be reached"));

@@ -74,7 +74,7 @@ TEST_F(PolicyCommands, CheckNamesAMistakeWithFileAndLine) {
   const Ended ended = shell_("quorate-node policy check node");
   EXPECT_EQ(ended.exit, 2) << shown(ended);
   EXPECT_EQ(ended.complaints,
-            "quorate-node: node/policy.toml:15: nothing is called `max_siez` here; did you mean "
+            "quorate-node: node/policy.toml:15: there is no setting `max_siez` here; did you mean "
             "`max_size`?\n");
   EXPECT_EQ(shell_("rm node/policy.toml; quorate-node policy check node").exit, 2);
 }

@@ -311,7 +311,7 @@ TEST_F(Robust, NoProofCanBeMadeAgainstAnHonestNode) {
   };
   const Ended right = describe_miss(framed);
   EXPECT_EQ(right.exit, 1) << shown(right);
-  EXPECT_THAT(right.complaints, HasSubstr("proves nothing: the partial signature is right"));
+  EXPECT_THAT(right.complaints, HasSubstr("proves nothing: the partial signature is valid"));
 
   ceremony::WrongPartial other = framed;
   other.to_be_signed.push_back('x');

@@ -87,7 +87,8 @@ TEST_F(AuditCommand, VerifyIsNotContentWhileALedgerWasNeverPulled) {
   pull(charlie);
   EXPECT_EQ(verify(), (std::pair<int, std::vector<std::string>>{3, {}}));
   EXPECT_EQ(quorate({"audit", "verify", "--nodes", "alpha,charlie"}).exit, 0);
-  EXPECT_THAT(quorate({"audit", "show"}).complaints, HasSubstr("nothing was pulled of bravo"));
+  EXPECT_THAT(quorate({"audit", "show"}).complaints,
+              HasSubstr("nothing has been pulled from bravo"));
 }
 
 TEST_F(AuditCommand, VerifyProvesWhatTooFewLedgersKnow) {

@@ -133,7 +133,7 @@ TEST_F(Daily, NoEvidenceIsAddedToARequestThatWasMadeElsewhere) {
 TEST_F(Daily, DeclineRefusesWhatIsNoIdAndShowsItAsText) {
   const Ended ended = quorate({"decline", "x\x1b[2J"});
   EXPECT_EQ(ended.exit, 2);
-  EXPECT_THAT(ended.complaints, HasSubstr("`x\\x1b[2J` is no request ID"));
+  EXPECT_THAT(ended.complaints, HasSubstr("`x\\x1b[2J` is not a request ID"));
 }
 
 TEST(UsualHostName, IsInTheScopesOnlyDomain) {

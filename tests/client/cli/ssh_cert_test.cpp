@@ -156,11 +156,11 @@ TEST_F(SshCert, RefusesWhatItCantDoAndSaysWhatToWrite) {
   for (const Refused& refused : std::vector<Refused>{
            {"-V +8h -s ca", "--root NAME"},
            {"-V +8h -U", "--key"},
-           {"-V +8h -D /usr/lib/pkcs11.so", "-D is not taken here"},
+           {"-V +8h -D /usr/lib/pkcs11.so", "-D is not supported here"},
            {"-V +8h -z 5", "serial number"},
            {"-V +8h -f k", "end of the line"},
-           {"-V +8h -t rsa-sha2-256", "-t is not taken here"},
-           {"-V +8h -C comment", "-C is not taken here"},
+           {"-V +8h -t rsa-sha2-256", "-t is not supported here"},
+           {"-V +8h -C comment", "-C is not supported here"},
            {"-V +8h -N secret", "passphrase"},
            {"-V +8h -Y sign", "`quorate sign`"},
            {"-V +8h -q", ">/dev/null"},
@@ -177,7 +177,7 @@ TEST_F(SshCert, RefusesWhatItCantDoAndSaysWhatToWrite) {
            {"-V +8h -O source-address=10.0.0.0/8 -O source-address=11.0.0.0/8", "with commas"},
            {"-V +8h -O extension:login", "login@github.com"},
            {"-V +8h -O extension:login@github.com=", "without `=`"},
-           {"-V +8h -O critical:permit-pty", "no option's name"}}) {
+           {"-V +8h -O critical:permit-pty", "not a valid option name"}}) {
     const Ended ended = call("--root users -I id -n alice " + refused.line);
     EXPECT_EQ(ended.exit, 2) << refused.line;
     EXPECT_THAT(ended.complaints, HasSubstr(refused.message)) << refused.line;

@@ -103,7 +103,7 @@ TEST(GatewayConfig, NamesTheWordThatWasMeant) {
               HasSubstr("did you mean `certificate_header`?"));
   // In TOML a line at the end of the file belongs to the last section.
   EXPECT_THAT(complaint(valid() + "skew = \"30s\"\n"),
-              HasSubstr("nothing is called `skew` here; it belongs above the first section"));
+              HasSubstr("there is no setting `skew` here; it belongs above the first section"));
 }
 
 TEST(GatewayConfig, IsAskedOnASocketOrAPortOrBoth) {

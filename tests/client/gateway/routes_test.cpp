@@ -241,7 +241,7 @@ TEST(Routes, OneThatIsRefusedForSomeMethodsIsNamedWithThem) {
   EXPECT_EQ(resource_of(config, "/page", "PUT"), "writing");
   EXPECT_EQ(resource_of(config, "/page", "POST"), "none");
   EXPECT_THAT(config.notes, ElementsAre(AllOf(StartsWith("gateway.toml:6: "),
-                                              HasSubstr("nobody gets there by POST: ")),
+                                              HasSubstr("nobody has access by POST: ")),
                                         StartsWith("gateway.toml:12: ")));
 }
 

@@ -98,10 +98,10 @@ TEST(Roster, SaysWhereAMistakeIsAndWhatWasExpected) {
       {with(hex(1), std::string(64, '0')), "roster.toml:7: `identity`: expected an Ed25519"},
       {with(hex(3), hex(1)), "roster.toml:14: `identity`: expected a key that no other"},
       {with(hex(3), hex(2)), "roster.toml:14: `identity`: expected a key that no other"},
-      {with(hex(4), hex(3)), "roster.toml:15: `cosigner`: expected another key"},
+      {with(hex(4), hex(3)), "roster.toml:15: `cosigner`: expected a key other than"},
       {with("ops-a\"", "ops-a\\u001b\""), "roster.toml:5: `operator`: expected 1 to 255"},
       {with("quorum = \"demo\"", "quorum = \"demo"), "roster.toml:2: not TOML: "},
-      {two_nodes() + "extra = 1\n", "roster.toml:16: nothing is called `extra` here"},
+      {two_nodes() + "extra = 1\n", "roster.toml:16: there is no setting `extra` here"},
       {"version = 1\nquorum = \"demo\"\n", "roster.toml:1: `node` is missing: expected 1 to 256"},
       {"version = 1\nquorum = \"demo\"\nnode = [1]\n", "roster.toml:3: `node`: expected sections"},
   };

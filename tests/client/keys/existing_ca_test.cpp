@@ -73,7 +73,7 @@ TEST_F(CaOfOpenssl, ComesWithItsParentsInAnyOrderAndInheritsTheirConstraints) {
   EXPECT_THAT(read_existing_ca(bytes_of(sh("cat ca top")), now_s() + 11 * day_s).error().message,
               HasSubstr("above the CA's has expired"));
   EXPECT_THAT(read_existing_ca(bytes_of(sh("cat ca other")), now_s()).error().message,
-              HasSubstr("CN=Other is no part"));
+              HasSubstr("CN=Other is not part"));
 }
 
 TEST_F(CaOfOpenssl, TakesThePlaceOfItsOldCertificateBehindALeafAndNowhereElse) {

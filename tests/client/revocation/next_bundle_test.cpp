@@ -103,7 +103,7 @@ TEST(NextBundle, MistakesSayWhere) {
   const std::vector<Case> cases = {
       {good + "\n[[root]]\nname = \"nobody\"\noperator = \"ops\"\n", "nobody"},
       {good + "\n[[root]]\nname = \"x\"\noperator = \"ops\"\ntype = \"ssh\"\n", "key"},
-      {good + "\n[[root]]\nname = \"trust\"\noperator = \"ops\"\n", "roots ascend"},
+      {good + "\n[[root]]\nname = \"trust\"\noperator = \"ops\"\n", "roots must be sorted"},
       {good + "\n[nonsense]\n", "nonsense"},
       {"life = \"90d\"\n", "update"},
       {"update = \"nobody\"\n" + good.substr(good.find("\n[revocation]")), "nobody"},

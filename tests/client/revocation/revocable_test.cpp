@@ -113,7 +113,7 @@ TEST(Revocable, WhatRatherLooksLikeSomethingElseSaysWhat) {
       {"./bob", "a file"},
       {"~/.ssh/id_ed25519", "a file"},
       {"bob-cert.pbu", "a file"},
-      {"Alice", "no name that a policy has"},
+      {"Alice", "not a valid person's name"},
       {"alice smith", "blanks"},
       {"ssh-user:17466924387116556552", "ssh-users"},
       {"corp:17", "ROOT:SERIAL"},

@@ -124,9 +124,9 @@ TEST(NodeConfig, MisspeltKeysAreNamedWithTheirLine) {
       complaint(with("operator = \"ops-a\"", "operater = \"ops-a\"")),
       "node.toml:1: `operator` is missing: expected a text in quotes; is it `operater` in line 4?");
   EXPECT_EQ(complaint(with("version = 1", "version = 1\nextra = 2")),
-            "node.toml:2: nothing is called `extra` here; is it misspelt?");
+            "node.toml:2: there is no setting `extra` here; is it misspelt?");
   EXPECT_EQ(complaint(with("name = \"desk\"", "name = \"desk\"\nrole = \"operator\"")),
-            "node.toml:12: nothing is called `role` here; is it misspelt?");
+            "node.toml:12: there is no setting `role` here; is it misspelt?");
 }
 
 TEST(NodeConfig, WrongValuesSayWhatWasExpected) {

@@ -101,7 +101,7 @@ TEST(Jobs, HaveRulesThatAreRefusedWhereTheyMeanNothing) {
   EXPECT_THAT(complaint_of(for_jobs(R"({ issuer = "ci", claims = { aud = "x" } })")),
               HasSubstr("`aud`: expected another claim"));
   EXPECT_THAT(complaint_of(for_jobs(R"({ issuer = "ci", claims = { ref = "x" }, value = "y" })")),
-              HasSubstr("nothing is called `value` here"));
+              HasSubstr("there is no setting `value` here"));
   const std::string good = for_jobs(tags_of_app);
   EXPECT_THAT(
       complaint_of(replaced(good, "\"audience\"", "\"aud\"")),

@@ -376,7 +376,7 @@ TEST_F(Templates, AKeyIdThatCannotBeShownIsNotRepeatedInTheReason) {
                                                         {"email_verified", {"true"}}})));
   EXPECT_EQ(code(refused), Code::key_id_not_allowed);
   EXPECT_EQ(reason(refused),
-            "`{oidc.email}` comes out with characters that no key id may have, or too many");
+            "`{oidc.email}` expands to characters that no key id may have, or too many");
 }
 
 // Kind 4.

@@ -58,7 +58,7 @@ TEST(Parse, NamesWhatAMistypedWordMayHaveMeant) {
        "`tool sign` has no option --rooot; did you mean `--root`?"},
       {{"sign", "--rooot=files", "a"}, "`tool sign` has no option --rooot; did you mean `--root`?"},
       {{"sign", "--root", "x", "a", "--forse"}, "no option --forse; did you mean `--force`?"},
-      {{"--force", "sign", "--root", "x", "a"}, "--force stands behind the command\n"},
+      {{"--force", "sign", "--root", "x", "a"}, "--force must come after the command\n"},
       {{"deploy"}, "`tool` has no command 'deploy'\n"},
       {{"sign", "--root", "files", "a", "b"}, "`tool sign` does not take 'b'\n"},
       {{"sign", "--root", "files"}, "tool: FILE is required\n"},

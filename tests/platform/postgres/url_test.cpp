@@ -64,7 +64,7 @@ TEST(PostgresUrl, RefusesWhatCouldNotWork) {
   expect_bad_url("postgresql:///a?replication=true", "replication");
   expect_bad_url("postgresql:///a?sslmode=verify", "sslmode");
   expect_bad_url("postgresql:///a?target_session_attrs=standby", "target_session_attrs");
-  expect_bad_url("postgresql:///a?hostaddr=localhost", "no IP address");
+  expect_bad_url("postgresql:///a?hostaddr=localhost", "not an IP address");
   expect_bad_url("postgresql:///a?host=/a,/b&port=1,2,3", "different lengths");
 }
 

@@ -73,7 +73,7 @@ TEST(AcmeIdentifier, IsRefusedWithTheRuleThatItBreaks) {
       {"dns", std::string(60'000, 'a'), "253"},
       {"ip", "web.example", "IPv4 or IPv6"},
       {"ip", "10.0.0.0/8", "IPv4 or IPv6"},
-      {"ip", "::ffff:10.0.0.1", "within the other"}};
+      {"ip", "::ffff:10.0.0.1", "not IPv4-mapped"}};
   for (const auto& row : rows) {
     const Result<x509::Name> read = name_of_identifier(row[0], row[1]);
     ASSERT_THAT(read, FailsWith(Code::name_not_allowed)) << row[2];

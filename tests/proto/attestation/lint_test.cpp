@@ -83,7 +83,8 @@ TEST(Lint, NamesTheQuorumThatFallsWithItsProvider) {
             "ops-corp-idp can grant access alone\n"
             "at least 2 of 2 roots must vouch\n"
             "nobody gets in while one of corp-idp and eu is down\n"
-            "note: eu believes the tokens of corp-idp, and falls with it: the two count as one.\n");
+            "note: eu trusts the tokens of corp-idp, and is compromised if that is: the two count "
+            "as one.\n");
 }
 
 // Two quorums, and one party: whoever says who people are.
@@ -96,8 +97,8 @@ TEST(Lint, NamesTheProviderThatBrowsersLogInWith) {
   EXPECT_EQ(result.single_operators, (std::vector<std::string>{issuer}));
   EXPECT_EQ(result.notes,
             (std::vector<std::string>{
-                "eu believes the tokens of https://login.example, and falls with it.",
-                "us believes the tokens of https://login.example, and falls with it."}));
+                "eu trusts the tokens of https://login.example, and is compromised if that is.",
+                "us trusts the tokens of https://login.example, and is compromised if that is."}));
   EXPECT_EQ(
       format_browsers({"corp", issuer}, policy),
       "browsers: whoever runs corp can let anybody in alone. A login shows every root the same "

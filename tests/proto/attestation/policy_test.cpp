@@ -108,26 +108,26 @@ TEST(Policy, ThatCouldBeMetByFewerThanItSeemsDoesNotLoad) {
       {"a root that no rule asks for", two() + require("eu"), "this root would never be asked"},
       {"one key under two names",
        two() + GatewayFixture::root("eu2", "ed25519", hex("eu")) + require("2 of (eu, eu2, us)"),
-       "eu and eu2 have one key"},
+       "eu and eu2 have the same key"},
       {"one key under two types",
        two() + GatewayFixture::root("eu2", "node", hex("eu")) + require("2 of (eu, eu2, us)"),
-       "eu and eu2 have one key"},
+       "eu and eu2 have the same key"},
       {"one key as a quorum's and a person's",
        two() + GatewayFixture::root("eu2", "ssh", Roots::instance().person("eu").line("x")) +
            require("2 of (eu, eu2, us)"),
-       "eu and eu2 have one key"},
+       "eu and eu2 have the same key"},
       {"one key as a quorum's and a provider's",
        two() + provider("idp", "https://a.example", "same-as-eu.json") +
            require("2 of (eu, idp, us)"),
-       "eu and idp have one key"},
+       "eu and idp have the same key"},
       {"two providers with a key in common",
        provider("a", "https://a.example", "corp.json") +
            provider("b", "https://b.example", "corp.json") + require("a and b"),
-       "a and b have one key"},
+       "a and b have the same key"},
       {"one provider twice",
        provider("a", "https://a.example", "corp.json") +
            provider("b", "https://a.example", "other.json") + require("a and b"),
-       "a and b have one key"},
+       "a and b have the same key"},
       {"one person with two keys",
        GatewayFixture::root("carol", "ssh", carol) +
            GatewayFixture::root("carol-2", "ssh", alice, "person = \"carol\"\n") +
@@ -148,7 +148,7 @@ TEST(Policy, ThatCouldBeMetByFewerThanItSeemsDoesNotLoad) {
        "at most 2"},
       {"a life of two hours", two() + require("eu and us", "max_life = \"2h\"\n"), "at most 1h"},
       {"a misspelt key", two() + require("eu and us", "distinct_operator = 2\n"),
-       "nothing is called `distinct_operator` here"},
+       "there is no setting `distinct_operator` here"},
       {"no operator",
        "[[root]]\nname = \"eu\"\ntype = \"ed25519\"\nkey = \"" + hex("eu") + "\"\n" + require("eu"),
        "`operator` is missing"},

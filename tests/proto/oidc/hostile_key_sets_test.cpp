@@ -147,7 +147,7 @@ TEST(KeySets, SayWhatIsWrongWithAKeyThatATokenNames) {
   EXPECT_EQ(set->failure_reason("old"),
             "the key `old` can't be used: the key is RSA of 1024 bits; 2048 to 8192 are accepted");
   EXPECT_EQ(set->failure_reason("new"),
-            "the token is signed with the key `new`, and there are `p`");
+            "the token is signed with the key `new`, but the known keys are `p`");
 }
 
 TEST(KeySets, TellKeysOfOneNameApartByTheirAlgorithm) {

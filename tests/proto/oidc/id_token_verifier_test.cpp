@@ -212,12 +212,13 @@ TEST_F(Tokens, AreRefusedWithBothValues) {
             "the token's `iss` is `https://\\x1b[2J`, and the issuers here are "
             "`https://id.example.com`");
   EXPECT_EQ(reason("aud", "wiki"),
-            "the token is for others: its `aud` is `wiki`, and must be `quorate`");
+            "the token is for another audience: its `aud` is `wiki`, and must be `quorate`");
   EXPECT_EQ(reason("aud", {"quorate", "wiki"}),
-            "the token is for others: its `aud` is `quorate`, `wiki`, and must be `quorate` alone, "
+            "the token is for another audience: its `aud` is `quorate`, `wiki`, and must be "
+            "`quorate` alone, "
             "or its `azp` must be that, which is missing");
   EXPECT_EQ(reason("nonce", "another"),
-            "the token was not asked for with this request: its `nonce` is `another`, and must be "
+            "the token was not issued for this request: its `nonce` is `another`, and must be "
             "`the-nonce`");
   EXPECT_EQ(reason("exp", now_s - 60),
             "the token has expired: its `exp` is 2027-01-15 07:59:00 UTC, and the clock here says "

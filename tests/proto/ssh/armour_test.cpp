@@ -96,9 +96,9 @@ TEST(Armour, IsRefusedWithTheCause) {
       {replaced(good, "END SSH", "END QUORATE"), "a part was lost"},
       {good.substr(0, 150), "a part was lost"},
       {good + good, "more than one"},
-      {replaced(good, "AAECAw", "AAECA"), "not whole base64"},
-      {replaced(good, "AAECAw", "AAEC*w"), "not whole base64"},
-      {armour(label, {}), "not whole base64"},
+      {replaced(good, "AAECAw", "AAECA"), "not valid base64"},
+      {replaced(good, "AAECAw", "AAEC*w"), "not valid base64"},
+      {armour(label, {}), "not valid base64"},
   };
   for (const auto& [text, cause] : others) {
     const Result<Bytes> bytes = from_armour(label, text, 1000);

@@ -61,7 +61,7 @@ TEST(KeyText, SeveralKeysOrHalfOfOneAreRefused) {
   const std::string line = testing::root_key().line("c");
   EXPECT_THAT(why_refused(line + "\n" + line), HasSubstr("several keys"));
   EXPECT_THAT(why_refused(line.substr(0, 50) + "\n" + line.substr(50)), HasSubstr("broken in two"));
-  EXPECT_THAT(why_refused(line.substr(0, 60)), HasSubstr("not whole"));
+  EXPECT_THAT(why_refused(line.substr(0, 60)), HasSubstr("is incomplete"));
   EXPECT_THAT(read_key_line(line.substr(0, 60)), FailsWith(Code::malformed));
   EXPECT_THAT(why_refused("\n# c\n"), HasSubstr("nothing in it"));
   EXPECT_THAT(why_refused("alice"), HasSubstr("id_ed25519.pub"));

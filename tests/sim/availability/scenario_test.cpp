@@ -78,7 +78,7 @@ TEST(Scenario, RefusesWhatItDoesNotKnowAndSaysWhere) {
   EXPECT_THAT(refusal(replaced("mttr=\"4h\"", "mttrs=\"4h\"")),
               AllOf(StartsWith("q.toml:3: `mttr` is missing"), HasSubstr("is it `mttrs`")));
   EXPECT_THAT(refusal(replaced("hsm_mttr=\"1d\"", "hsm_mttr=\"1d\", colour=\"red\"")),
-              StartsWith("q.toml:3: nothing is called `colour` here"));
+              StartsWith("q.toml:3: there is no setting `colour` here"));
   EXPECT_THAT(refusal(replaced("30m", "30 minutes")),
               AllOf(StartsWith("q.toml:4: `lasts`: expected a duration"), HasSubstr("12ms")));
   EXPECT_THAT(refusal(replaced("Sun 03:00", "Sunday 3am")), StartsWith("q.toml:4: `at`: expected"));

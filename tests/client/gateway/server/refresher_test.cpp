@@ -256,7 +256,7 @@ TEST_F(TrustFolder, IsFollowedThoughTheDiskFails) {
   publish_list(2);
   while (running.gateway.trust_state()->revocations->number() != 2) std::this_thread::yield();
   running.refresher->stop();
-  EXPECT_THAT(log_, ::testing::HasSubstr("not kept yet"));
+  EXPECT_THAT(log_, ::testing::HasSubstr("could not be saved yet"));
 }
 
 // The keys of `eu` and `us` stand in for two X.509 roots.

@@ -137,7 +137,7 @@ TEST_F(TokenTest, WithAnotherCanaryIsSuspect) {
   config.sealing.canary.back() ^= 1;
   const auto backend = opened(config);
   EXPECT_EQ(backend->health().state, State::suspect);
-  EXPECT_THAT(backend->health().advice, HasSubstr("canary"));
+  EXPECT_THAT(backend->health().advice, HasSubstr("the node's test value"));
 }
 
 }  // namespace
