@@ -130,8 +130,8 @@ TEST(Revocable, WhatRatherLooksLikeSomethingElseSaysWhat) {
 
 TEST(Revocable, WhatCanBeNobodyIsRefused) {
   const std::vector<std::pair<std::string, std::string>> cases = {
-      {"", "nobody"},
-      {" \t", "nobody"},
+      {"", "is empty"},
+      {" \t", "is empty"},
       {"17", "ROOT:SERIAL"},
       {"al\nice", "printable"},
       {"SHA256:AAAA", "fingerprint"},
