@@ -61,7 +61,7 @@ FAMILIES = (
            "`quorate status` shows these under \"needs attention\". The node still signs, unless the entry says otherwise.", "As a fault",
            (Use("proto/wire/health.h", rf"string_view \w+ = {CODE}"),
             Use("node/**/*.cpp proto/status/*.cpp client/status/*.cpp",
-                rf'\{{ ?(?:{EITHER}|std::string\(name\(Code::(\w+)\)\)), (?:""|root),', marker="health::Fault"),
+                rf'\{{ ?(?:{EITHER}|std::string\(name\(Code::(\w+)\)\)), (?:""|root),', marker="wire::HealthFault"),
             Use("proto/status/overview.cpp", rf"\bwarn\( ?{CODE}"),
             Use("node/server/page_server.cpp", rf"return (?:[^;?]*\? )?{CODE}"))),
     Family("Notices about a root", "proto/status/notices.toml", "`quorate status` shows these with the root that they concern.",

@@ -144,7 +144,7 @@ class StolenFrontEnd(Case):
                 database.execute("INSERT INTO revocations (root, serial, asked, valid_before, waits, due, request)"
                                  " VALUES (?, ?, ?, ?, 1, ?, ?)", (self.wire.root_id, bytes([64 + number] * 16), now, end, end, one))
         self.assertEqual(len(thief.send("GET", f"{URL}/revocations/tls").json()), len(requests))
-        self.assertIn(f"{len(requests) - 1} revocation requests that do not hold", self.site.renew_lists())
+        self.assertIn(f"{len(requests) - 1} invalid revocation requests", self.site.renew_lists())
         self.assertEqual([self.site.is_revoked(one.chain) for one in (others, own)], [False, True])
 
         self.q.write("others.pem", others.chain)

@@ -105,7 +105,7 @@ def each_person_gets_the_widest_profile_that_takes_them(c):
     arrive(c.browser, "/")
     same(poll(c.browser), "200 401")
     log_in(c.browser, "eve")
-    see(c.browser, "Too few vouch")
+    see(c.browser, "Your access was not approved")
 
 
 @step(set_up)
@@ -167,7 +167,7 @@ def a_session_outlasts_the_nodes_by_an_hour(c):
     c.move_clocks(HOUR // 2)
     same((c.status(cookie(c.browser)), c.status("", f"{SITE}/quorate/ready")), ("403 revocation_stale", "503"))
     c.browser.open(SITE)
-    see(c.browser, "Too few can be reached")
+    see(c.browser, "Too few authorization servers can be reached")
     c.start_stopped_nodes()
     c.refresh_gateway()
     same(c.status(cookie(c.browser)), "200")
@@ -188,7 +188,7 @@ def a_logout_and_a_restore_end_all_her_sessions(c):
     c.browser.do("press Log out")
     see(c.browser, "You are logged out")
     c.browser.open(f"{SITE}/quorate/callback?code=1&state=1.used")
-    see(c.browser, "This login is over")
+    see(c.browser, "This login has expired")
     c.start_gateway()
     same([c.status(one) for one in cookies], ["200", "401", "401"])
     c.start_gateway("--restored")
@@ -202,7 +202,7 @@ def a_renewal_that_the_nodes_refuse_ends_the_session(c):
     c.groups["bob"] = ["guests"]
     c.move_clocks(5 * HOUR)
     c.browser.open(SITE)
-    c.browser.do("wait Too few vouch")
+    c.browser.do("wait Your access was not approved")
     same(c.status(cookie(c.browser)), "401")
 
 

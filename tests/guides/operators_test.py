@@ -98,7 +98,7 @@ def a_token_gives_only_its_open_names(c):
     for name in ("web", "mail", "bob", "other"):
         expect("no open invitation", enroll(c, "thief", name, token, 1))
     (c.home("db") / "cut").write_text(token.read_text()[:-9])
-    expect("no whole token", enroll(c, "db", "db", "cut", 2))
+    expect("does not contain a complete token", enroll(c, "db", "db", "cut", 2))
     (c.home("db") / "saved").write_text("\ufeff" + token.read_text().replace("\n", "\r\n"))
     enroll(c, "db", "db", "saved")
     enroll(c, "db", "db", token)  # now that the token has no name left

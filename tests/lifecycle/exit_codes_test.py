@@ -143,7 +143,7 @@ class Trust(Case):
                     {{ name = "stranger", operator = "b", type = "ssh", key = "{public_key('stranger.pub')}" }}]
             """)
         q.run("mkdir own && cp q/client/roster.toml q/client/identity.key own")
-        self.fails("quorate trust propose own.toml --key stranger --home own", 3, "too few nodes took it: 0")
+        self.fails("quorate trust propose own.toml --key stranger --home own", 3, "too few nodes accepted it: 0")
         self.assertEqual(q.json("trust show --home own")["version"], 1)
 
 

@@ -202,7 +202,8 @@ class Chains(Case):
         # As earlier releases issued it: it outlasts its chain.
         sh("openssl x509 -x509toreq -copy_extensions copy -in r.pem -key r.key | openssl x509 -req -copy_extensions copy"
            " -CA renewed.crt -CAkey renewed.key -days 90 -out r.long; cat r.long renewed.crt >r.pem")
-        self.assertIn("no longer one", sh("cat r.key >>r.pem; cp r.pem r.old; quorate x509-cert --renew-in r.pem; cmp r.pem r.old"))
+        self.assertIn("no chain that lasts longer",
+                      sh("cat r.key >>r.pem; cp r.pem r.old; quorate x509-cert --renew-in r.pem; cmp r.pem r.old"))
         answer("renewed", "renewed-top", 5000)
         sh("quorate root chain renewed renewed.answer")
         importing("renewed", "renewed.chain")
@@ -224,7 +225,7 @@ class Chains(Case):
             answer("wrong", parent, 30, options)
             self.assertIn(words, sh(f"quorate root chain wrong wrong.answer {parent}.crt", 2))
         answer("wrong", "parent", 30)
-        self.assertIn("no part of the chain", sh("quorate root chain wrong wrong.answer last.crt", 2))
+        self.assertIn("not part of the chain", sh("quorate root chain wrong wrong.answer last.crt", 2))
         self.assertIn("root's key", sh("quorate root chain wrong parent.crt", 2))
         for command in ("chain wrong wrong.answer parent.crt", "csr wrong --force"):
             self.assertIn("administrator", sh(f"quorate root {command} --admin-key q/client/requester", 1))

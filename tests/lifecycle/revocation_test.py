@@ -122,7 +122,7 @@ class APersonsCertificates(Case):
         # The first search gets over a few failures, and then refuses the name before anything is entered.
         tries = (q.run(f"{with_unreadable_texts(times)} quorate revoke alcie", 2).stderr for times in range(1, 30))
         said = next(said for said in tries if "is entered first" in said)
-        self.assertIn("was entered, without its certificates, but no node knows anybody called", said)
+        self.assertIn("was added to the list, without its certificates, but no node knows anybody called", said)
 
     def test_a_key_does_not_wait_for_long_ledgers_and_its_certificates_follow(self):
         q.issue("hers", "alice")

@@ -27,7 +27,7 @@ class Apt(Case):
             self.assertTrue(self.sign(change)[1], change)
         for change in ("sed '1iLabel: '", "sed 's/^SHA256:/& /'"):
             said, is_same = self.sign(change)
-            self.assertIn("written anew", said)
+            self.assertIn("is rewritten", said)
             self.assertFalse(is_same)
 
     def test_programs_that_call_gpg_keep_their_trailing_blanks(self):

@@ -49,7 +49,7 @@ class Apt(Case):
             self.refused(f"{change} <dists/stable/Release >Release; quorate sign --root archive {TOKEN} Release", words, 2)
         self.sh("test ! -e InRelease")
         for option in ("-o", "--inline"):
-            self.refused(f"cd dists/stable; quorate sign --root archive {TOKEN} {option} ./Release Release", "is what is signed", 2)
+            self.refused(f"cd dists/stable; quorate sign --root archive {TOKEN} {option} ./Release Release", "is the file being signed", 2)
 
 
 class Project(Case):

@@ -43,7 +43,7 @@ class Thief(Case):
         self.no_pair_signs(f"--root archive {TOKEN} Release", "does not allow `security`")
         self.make_tag("latest", "evil")
         self.no_pair_signs("--root tags tag", "does not allow `latest`")
-        self.refused(f"sed s/ë/e/ tag | quorate sign --root archive {TOKEN} -", "no field of a Release", 2)
+        self.refused(f"sed s/ë/e/ tag | quorate sign --root archive {TOKEN} -", "not a Release field", 2)
 
     def test_alone_nothing_is_signed_and_the_second_server_approves_only_its_own_build(self):
         self.sh("mkdir good evil")

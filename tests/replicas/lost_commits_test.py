@@ -117,7 +117,7 @@ def a_dead_replica_is_struck_off():
     expect("alpha1, alpha2", q.run(f"{accept} alpha3 --yes", exit=2).stderr)
     wait_for("alpha2 to be silent", lambda: q.states()["alpha2"] == "silent")
     expect("--yes", q.run(f"{accept} alpha2", exit=2).stderr)
-    expect("nobody was struck off", confirmed_after_a_restart(f"{accept} alpha2"))
+    expect("no replica was removed", confirmed_after_a_restart(f"{accept} alpha2"))
     assert "alpha2" in q.states()
     q.run(f"{accept} alpha2 --yes")
     q.signs_at("alpha1", request=request)

@@ -24,7 +24,7 @@ class Leaf(Case):
         self.refused(f"{ASK} --csr a.csr --profile ed-servers -o b.pem", "--usage server", 1)
         self.sh(f"{ASK} --csr a.csr --usage server -o b.pem")
         self.csr("/CN=requester", "extendedKeyUsage=clientAuth")
-        self.assertNotIn("taken over",
+        self.assertNotIn("carried over",
                          self.sh(f"{ASK} --csr a.csr -o c.pem; openssl verify -trusted {root('ed')} -purpose sslclient c.pem"))
 
     def test_subjects(self) -> None:

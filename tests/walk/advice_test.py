@@ -129,7 +129,7 @@ class People(Case):
         self.d.set_clocks(600)
         report = self.verify(1)
         self.assertIn("2 requests are unsettled", report)
-        self.assertNotRegex(report, "FOUND|without writing|wrong")
+        self.assertNotRegex(report, "FOUND|without recording|wrong")
         self.assertIn("2 revoked", self.alice("audit settle"))
         self.d.run("adam", "quorate revoke --list && quorate audit pull && quorate audit verify")
         self.assertFalse(self.listed("bob-cert.pub"))

@@ -134,7 +134,7 @@ class OnePerson(Case):
     def test_an_administrator_is_also_spared_if_the_list_is_signed_before_the_search(self):
         self.assertTrue(self.logs_in("00u5", "alice@corp.example"))
         self.alice("audit pull && truncate -s 20M ~/.config/quorate/audit/padding")  # imitates long ledgers
-        self.assertRegex(self.alice("revoke login:00u5", 2), "(?s)what is named was entered.*--except alice")
+        self.assertRegex(self.alice("revoke login:00u5", 2), "(?s)what you named was added to the list.*--except alice")
         self.assertEqual(self.entries() & {"alice", "login:00u5"}, {"login:00u5"})
 
     def test_an_administrator_is_also_spared_if_only_a_later_search_finds_her_name(self):
@@ -181,7 +181,7 @@ class Lists(Case):
         self.d.run("adam", "quorate trust renew")
         done = self.d.replace_node("adam", "charlie", "delta")
         self.assertEqual(done.returncode, 0, said(done))
-        self.assertNotIn("bring version 1", done.stderr)
+        self.assertNotIn("publish version 1", done.stderr)
 
     def test_a_refused_revocation_is_not_carried_out_later(self):
         self.d.join("kim", rights="--group admins --role auditor")

@@ -40,7 +40,7 @@ class SharingDeployment(Deployment):
     def propose(self, words):
         """Returns the ids of what waits."""
         done = self.attempt(self.operators()[0], f"quorate {words}")
-        waiting = re.findall(r"(?:change|request) ([0-9a-f]{16})\b[^\n]* waits", done.stdout + done.stderr)
+        waiting = re.findall(r"(?:change|request) ([0-9a-f]{16})\b[^\n]* (?:waits|is still pending)", done.stdout + done.stderr)
         if words.startswith("admit") and "is revoked until" in done.stderr:
             raise NameIsRevoked(words.split()[1])
         if done.returncode and not waiting:
