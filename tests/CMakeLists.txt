@@ -7,7 +7,7 @@
 #   as_shipped   its result depends on how the release is compiled    --ci          --ci
 #   end_to_end   runs whole programs                                  --ci          --long
 #   whole_run    beside end_to_end; each program has one              --ci          --ci
-#   heavy        needs a big judge: a browser, a proxy, a provider    --long        --long
+#   heavy        needs a large tool: a browser, a proxy, a provider   --long        --long
 #   heavy_in_ci  beside end_to_end: the walk, the newest releases,    --ci          --long
 #                and what needs the simulator to be compiled
 #   tsan         has threads, so --long also runs it under TSan

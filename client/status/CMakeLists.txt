@@ -1,4 +1,4 @@
-# What the nodes' answers add up to: which roots can sign, how many more failures each survives, what is wrong, and who
+# What the nodes' responses add up to: which roots can sign, how many more failures each survives, what is wrong, and who
 # should type what.
 quorate_module(client/status
   COLD doctor_checks.cpp policy_differences.cpp report.cpp

@@ -1,4 +1,4 @@
-# What a node does for an ACME order beside judging its statement: which probes it makes, what their answers prove, and
+# What a node does for an ACME order besides validating its statement: which probes it makes, what their responses prove, and
 # whether evidence 5 holds.
 quorate_module(node/acme
   SOURCES caa.cpp challenge_responses.cpp challenge_validation.cpp domain_control.cpp settings.cpp

@@ -1,4 +1,4 @@
-# A node's part in the life of its roots: from an administrators' proposal to shares that sign, through hand-overs, to
+# A node's part in the lifecycle of its roots: from an administrators' proposal to shares that sign, through hand-overs, to
 # their end.
 quorate_module(node/ceremony
   SOURCES activation.cpp admission.cpp ceremonies.cpp context.cpp dealing.cpp handovers.cpp held_root.cpp opening.cpp retiring.cpp

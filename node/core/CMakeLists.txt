@@ -1,4 +1,4 @@
-# The signer itself: a message and the time go in, an answer comes out. No socket, no clock, no thread.
+# The signer itself: a call and the time go in, a response comes out. No socket, no clock, no thread.
 quorate_module(node/core
   SOURCES acme.cpp audit.cpp cards.cpp ceremony_asks.cpp codec.cpp core.cpp describe.cpp guests.cpp health.cpp inbox.cpp
           judge.cpp judge_administrators.cpp judge_operators.cpp pending_requests.cpp planted.cpp policy_in_force.cpp

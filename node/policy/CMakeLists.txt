@@ -1,4 +1,4 @@
-# What a node agrees to sign: its own judgement of a statement that is well formed and whose requester is known; and
+# What a node agrees to sign: its own validation of a statement that is well formed and whose requester is known; and
 # what it tells people of that.
 quorate_module(node/policy
   SOURCES access_rules.cpp acme_rules.cpp approvals.cpp cosign_rules.cpp explain.cpp file_rules.cpp format.cpp hours.cpp load_people.cpp

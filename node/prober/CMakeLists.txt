@@ -1,4 +1,4 @@
-# quorate-prober: speaks DNS, HTTP and TLS to strangers in the place of a node, and decides nothing.
+# quorate-prober: speaks DNS, HTTP and TLS to untrusted hosts on behalf of a node, and decides nothing.
 quorate_module(node/prober
   SOURCES dns.cpp http01.cpp server.cpp probes.cpp tls_alpn01.cpp
   PUBLIC quorate::crypto_base quorate::platform_os quorate::proto_acme

@@ -1,4 +1,4 @@
-# Several processes as one node on a shared database: the move to that database, their turns at its lock, and the proofs
+# Several processes as one node on a shared database: the move to that database, their locked transactions, and the proofs
 # by which none serves from one that has lost a commit.
 quorate_module(node/replication
   SOURCES administer.cpp move_database.cpp proof.cpp replica.cpp rows.cpp turns.cpp

@@ -1,4 +1,4 @@
-# Sockets that listen, and HTTP/1.1 as a server, in the clear or in TLS, with limits on everything that a stranger could
+# Sockets that listen, and HTTP/1.1 as a server, in the clear or in TLS, with limits on everything that an unknown peer could
 # make grow. It also tells systemd that a service is ready. Decides nothing.
 quorate_module(platform/net
   SOURCES connection.cpp listen.cpp server.cpp systemd.cpp tls.cpp unix_socket.cpp

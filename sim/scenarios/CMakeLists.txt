@@ -1,4 +1,4 @@
-# What is played in that world: the cluster, adversaries, operators, and each feature's workload, with the oracles that judge them.
+# What is played in that world: the cluster, adversaries, operators, and each feature's workload, with the oracles that check them.
 quorate_module(sim/scenarios
   SOURCES adversary/adversary.cpp adversary/ceremony_lies.cpp adversary/epoch_attacks.cpp adversary/leader_attacks.cpp
           adversary/liar.cpp adversary/mutator.cpp adversary/signing_lies.cpp adversary/request_attacks.cpp

@@ -1,4 +1,4 @@
-# One libFuzzer program with a target for each decoder that bytes of strangers come in through;
+# One libFuzzer program with a target for each decoder that reads untrusted input;
 # `script/fuzz` runs them. It needs clang: the preset `dev` builds it out of what the tests use, and `fuzz` optimised.
 # One program and not twenty: linking each with all that the sanitizers add takes longer than compiling them.
 if(NOT QUORATE_FUZZ)

@@ -1,4 +1,4 @@
-# The guides to step-ca, Vault, cosign and Kubernetes as they are typed, with those programs as judges.
+# The guides to step-ca, Vault, cosign and Kubernetes as they are typed, with those programs as verifiers.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(tests ${PROJECT_SOURCE_DIR}/tests)
 foreach(name images issuing_cas logins older_release)

@@ -1,4 +1,4 @@
-# A root's life with real processes and SoftHSM tokens. `script/bench lifecycle` has the long forms.
+# A root's lifecycle with real processes and SoftHSM tokens. `script/bench lifecycle` has the long forms.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 quorate_program(quorate-load SOURCES load.cpp
   LINK quorate::client_rpc quorate::platform_text quorate::proto_statement quorate::proto_ssh sodium)

@@ -1,5 +1,5 @@
 # The main() of every test program: libsodium is ready before the first test. It also knows where the tree is: one
-# small file is compiled anew in another clone, and not every test.
+# small file is compiled again in another clone, and not every test.
 add_library(quorate_test_main STATIC main.cpp places.cpp run_tests.cpp)
 target_include_directories(quorate_test_main PRIVATE ${PROJECT_SOURCE_DIR})
 set_source_files_properties(places.cpp PROPERTIES COMPILE_DEFINITIONS

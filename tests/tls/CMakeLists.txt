@@ -4,7 +4,7 @@ add_test(NAME tls_test COMMAND ${Python3_EXECUTABLE} -B -m unittest discover -v 
 set_tests_properties(tls_test PROPERTIES TIMEOUT 1200 COST 180 LABELS "end_to_end;heavy"
   ENVIRONMENT "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/lifecycle;QUORATE_PROGRAMS=${PROJECT_BINARY_DIR}/bin")
 
-# ctest hides what a test that passes has left out. These stand among the skipped until script/tls-judges has run.
+# ctest hides what a test that passes has left out. These appear among the skipped until script/tls-judges has run.
 foreach(judge rustls-judge zlint lint_pkix_cert)
   add_test(NAME tls_test_has_${judge} COMMAND test -x ${PROJECT_SOURCE_DIR}/build/judges/bin/${judge})
   set_tests_properties(tls_test_has_${judge} PROPERTIES SKIP_RETURN_CODE 1 LABELS heavy)

@@ -1,4 +1,4 @@
-# A node's own rules judge each list that the client writes.
+# A node's own rules validate each list that the client writes.
 quorate_test(client_revocation_test
   SOURCES ${PROJECT_SOURCE_DIR}/tests/node/revocation/fixture.cpp next_list_test.cpp revoking_test.cpp inventory_test.cpp
           acme_test.cpp certificates_test.cpp known_people_test.cpp ledger_search_test.cpp next_bundle_test.cpp
