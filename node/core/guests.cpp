@@ -132,7 +132,7 @@ Answered<GuestPass> Guests::validate_visit(const Point& client, const Visit& cal
   const Root* const root = roots_.find(stmt.root_id);
   if (root == nullptr || !is_for_logins(policy_, root->record.root))
     return refuse(Code::unknown_root, "this node offers no login with that root");
-  QUORATE_TRY(const ValidatedRequest evaluation,
+  QUORATE_TRY(const RequestEvaluation evaluation,
               validator_.validate_unsigned(client, call.request, stmt.root_id, now));
 
   const std::string issuer =

@@ -87,7 +87,7 @@ class Buckets final : public policy::Limits {
 // minisign's second signature covers the first signature and a comment. This function verifies that
 // `first` is the root's signature of the file. Without it, a client could have the root sign 64
 // arbitrary bytes followed by a comment.
-Status validate_first_signature(ValidatedRequest& evaluation, const Root& root, ByteView first) {
+Status validate_first_signature(RequestEvaluation& evaluation, const Root& root, ByteView first) {
   const auto* file = std::get_if<minisign::File>(&evaluation.statement->body);
   if (file == nullptr || first.size() != sizeof(ed25519::Signature))
     return fail(Code::malformed, "`first` must be 64 bytes, and is only for minisign");
@@ -122,11 +122,11 @@ Demand demand_of(const policy::AcmeRules& rules, const ceremony::MemberSet& memb
       rules.views_needed(members.threshold, static_cast<std::uint32_t>(members.members.size()))};
 }
 
-bool ValidatedRequest::lacks_only_approvals() const {
+bool RequestEvaluation::lacks_only_approvals() const {
   return is_about_approvals(status) && !to_be_signed.empty();
 }
 
-Refused ValidatedRequest::refused() const {
+Refused RequestEvaluation::refused() const {
   Refused answer{Refusal{status.error(), wait_s}};
   if (verdict) {
     answer.verdict = ledger::encode(*verdict);
@@ -135,9 +135,9 @@ Refused ValidatedRequest::refused() const {
   return answer;
 }
 
-ValidatedRequest RequestValidator::judge(const Root& root, const ed25519::Point& client,
-                                         const SignCall& call, const Time& time) {
-  ValidatedRequest evaluation{};
+RequestEvaluation RequestValidator::validate(const Root& root, const ed25519::Point& client,
+                                             const SignCall& call, const Time& time) {
+  RequestEvaluation evaluation{};
   evaluation.client = client.bytes();
   evaluation.status = validate_into(evaluation, root, call, time);
   note_crl(evaluation, root, time.monotonic_ms);
@@ -146,7 +146,7 @@ ValidatedRequest RequestValidator::judge(const Root& root, const ed25519::Point&
   return evaluation;
 }
 
-void RequestValidator::note_crl(const ValidatedRequest& evaluation, const Root& root,
+void RequestValidator::note_crl(const RequestEvaluation& evaluation, const Root& root,
                                 std::uint64_t now_ms) {
   // Unauthenticated requests are ignored, because their refusal says nothing about the CRL.
   if (!evaluation.requester || !is_crl(evaluation.statement->kind)) return;
@@ -157,14 +157,14 @@ void RequestValidator::note_crl(const ValidatedRequest& evaluation, const Root& 
   }
 }
 
-Answered<ValidatedRequest> RequestValidator::validate_unsigned(const ed25519::Point& client,
-                                                               const Bytes& request,
-                                                               const RootId& root_id,
-                                                               const Now& now) {
+Answered<RequestEvaluation> RequestValidator::validate_unsigned(const ed25519::Point& client,
+                                                                const Bytes& request,
+                                                                const RootId& root_id,
+                                                                const Now& now) {
   QUORATE_TRY(const Root* const root, roots_.current_signer(root_id, request, now));
   const std::uint64_t epoch = root->record.members.epoch;
   QUORATE_TRY(const std::uint64_t time_ms, journal_.validation_time_ms(now.wall_ms));
-  ValidatedRequest evaluation{};
+  RequestEvaluation evaluation{};
   evaluation.client = client.bytes();
   evaluation.status =
       validate_into(evaluation, *root, {request, root_id, epoch, {}}, {time_ms, ticks(now)});
@@ -182,7 +182,7 @@ Status RequestValidator::validate_trial(const std::string& person, const ssh::Pu
   if (const auto signs = roots_.current_signer(id, request, now); !signs)
     return Unexpected(signs.error().error);
   QUORATE_TRY(const std::uint64_t time_ms, journal_.validation_time_ms(now.wall_ms));
-  ValidatedRequest evaluation{};
+  RequestEvaluation evaluation{};
   evaluation.is_trial = true;
   evaluation.requester = {person, {{0, person, key, std::nullopt}}, {}};
   return validate_into(evaluation, root, {request, id, root.record.members.epoch, {}},
@@ -191,7 +191,7 @@ Status RequestValidator::validate_trial(const std::string& person, const ssh::Pu
 
 Answered<const policy::AcmeRules*> RequestValidator::validate_order(
     const acme::OrderParams& params, const statement::Statement& trial, const Now& now) {
-  ValidatedRequest evaluation{};
+  RequestEvaluation evaluation{};
   evaluation.statement = trial;
   evaluation.way = policy::RequestPath::order;
   evaluation.requester = subscriber_called(policy_.person_of_account(acme::thumb(params.account)));
@@ -208,7 +208,7 @@ Answered<const policy::AcmeRules*> RequestValidator::validate_order(
 }
 
 // Parses the request, loads its earlier verdicts, and runs the checks that precede authentication.
-Status RequestValidator::validate_format(ValidatedRequest& evaluation, const Root& root,
+Status RequestValidator::validate_format(RequestEvaluation& evaluation, const Root& root,
                                          const SignCall& call, std::uint64_t time_ms) {
   QUORATE_TRY(evaluation.request, statement::decode_request(call.request));
   if (statement::has_acme(evaluation.request)) evaluation.way = policy::RequestPath::finalize;
@@ -245,7 +245,7 @@ Status RequestValidator::validate_format(ValidatedRequest& evaluation, const Roo
 // Authenticates the requester and the approvers. Invalid evidence fails with a 2xx code. An ID
 // token that an earlier verdict on this request lists is accepted even if it has expired since, so
 // that the request can wait for approvals.
-Status RequestValidator::identify_requester(ValidatedRequest& evaluation, const Time& time) {
+Status RequestValidator::identify_requester(RequestEvaluation& evaluation, const Time& time) {
   const Statement& stmt = *evaluation.statement;
   const oidc::Verifier tokens(
       in_force_.providers(), {time.wall_ms / 1000, time.monotonic_ms},
@@ -275,7 +275,7 @@ Status RequestValidator::identify_requester(ValidatedRequest& evaluation, const 
 
 // Authenticates an ACME request. The order must carry this node's own stamp, enough members must
 // have validated each name, and the statement must match the order.
-Status RequestValidator::identify_subscriber(ValidatedRequest& evaluation, const Root& root,
+Status RequestValidator::identify_subscriber(RequestEvaluation& evaluation, const Root& root,
                                              const Time& time) {
   QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(evaluation.request));
   const acme::OrderParams& params = evidence.order.terms;
@@ -302,7 +302,7 @@ Status RequestValidator::identify_subscriber(ValidatedRequest& evaluation, const
   return Done{};
 }
 
-Status RequestValidator::validate_requester(ValidatedRequest& evaluation, const Root& root,
+Status RequestValidator::validate_requester(RequestEvaluation& evaluation, const Root& root,
                                             const Time& time) {
   if (!evaluation.is_trial) {
     QUORATE_CHECK(evaluation.way == policy::RequestPath::finalize
@@ -319,7 +319,7 @@ Status RequestValidator::validate_requester(ValidatedRequest& evaluation, const 
 
 // Runs all checks in the order given in judge.h. A reusable earlier approval skips the policy, but
 // never authentication or the requester's revocation check.
-Status RequestValidator::validate_into(ValidatedRequest& evaluation, const Root& root,
+Status RequestValidator::validate_into(RequestEvaluation& evaluation, const Root& root,
                                        const SignCall& call, const Time& time) {
   QUORATE_CHECK(validate_format(evaluation, root, call, time.wall_ms));
   QUORATE_CHECK(validate_requester(evaluation, root, time));
@@ -357,7 +357,7 @@ Status RequestValidator::validate_into(ValidatedRequest& evaluation, const Root&
 // adds, but the policy's refusals take precedence over errors in the list. The need for an
 // administrator is checked after the policy's approvals, so that the request can become pending and
 // the administrator can be one of its approvers.
-Status RequestValidator::validate_list(ValidatedRequest& evaluation, std::uint64_t time_ms) {
+Status RequestValidator::validate_list(RequestEvaluation& evaluation, std::uint64_t time_ms) {
   const auto added = trust_store_.check_list(*evaluation.statement);
   QUORATE_CHECK(validate_policy(evaluation, time_ms,
                                 added ? what_is_added(*added) : policy::ListAdds::nothing));
@@ -382,7 +382,8 @@ Status RequestValidator::validate_list(ValidatedRequest& evaluation, std::uint64
 // Looks for an earlier approving verdict for the same requester that can be reused. It must have
 // been made under the same policy file and revocation lists, and the approvals that it relied on
 // must not have expired.
-Status RequestValidator::find_stored_approval(ValidatedRequest& evaluation, std::uint64_t time_ms) {
+Status RequestValidator::find_stored_approval(RequestEvaluation& evaluation,
+                                              std::uint64_t time_ms) {
   QUORATE_TRY(evaluation.lists, trust_store_.trusted());
   // Requests that release names are always validated again, because a name may since have been
   // given other content and become final.
@@ -402,7 +403,7 @@ Status RequestValidator::find_stored_approval(ValidatedRequest& evaluation, std:
 
 // Evaluates the policy (3xx codes) and the approvals. Success does not mean that the request is
 // allowed: the outcome is in `evaluation.decision`. The method itself fails only with `io`.
-Status RequestValidator::validate_policy(ValidatedRequest& evaluation, std::uint64_t time_ms,
+Status RequestValidator::validate_policy(RequestEvaluation& evaluation, std::uint64_t time_ms,
                                          policy::ListAdds adds) {
   QUORATE_TRY(const bool is_stale, trust_store_.list_is_stale(time_ms / 1000));
   std::optional<Error> read_error;
@@ -454,7 +455,7 @@ Status RequestValidator::check_not_revoked(const std::string& person,
   return fail(Code::revoked, person + " is on the revocation list, by name or by key");
 }
 
-Status RequestValidator::check_requester_not_revoked(const ValidatedRequest& evaluation) {
+Status RequestValidator::check_requester_not_revoked(const RequestEvaluation& evaluation) {
   QUORATE_TRY(const encoding::Hash lists, trust_store_.trusted());
   if (lists == encoding::Hash{}) return Done{};
   // Check the name that the verdict will record, which may come from node.toml.
@@ -480,7 +481,7 @@ Status RequestValidator::check_names(const requester::Credential& credential) {
   return Done{};
 }
 
-Result<Bytes> RequestValidator::to_be_signed(const ValidatedRequest& evaluation) {
+Result<Bytes> RequestValidator::to_be_signed(const RequestEvaluation& evaluation) {
   const Statement& stmt = *evaluation.statement;
   if (!evaluation.first.empty())
     return minisign::commented(evaluation.first, std::get<minisign::File>(stmt.body).comment);

@@ -47,7 +47,7 @@ inline constexpr std::string_view of_node_toml = " (node.toml)";
 
 // The working state and result of validating one request. The fields are filled in as the checks
 // proceed, so later ones are unset after an early failure.
-struct ValidatedRequest {
+struct RequestEvaluation {
   ByteArray<32> client{};
   bool is_of_guest = false;
   bool is_trial = false;  // `requester` is unauthenticated, so never sign or record this
@@ -131,13 +131,13 @@ class RequestValidator {
 
   // Validates a request for signing. It also notes the health faults that only a request can
   // reveal: a refused CRL, and outdated pinned keys.
-  [[nodiscard]] ValidatedRequest judge(const Root& root, const ed25519::Point& client,
-                                       const SignCall& call, const Time& time);
+  [[nodiscard]] RequestEvaluation validate(const Root& root, const ed25519::Point& client,
+                                           const SignCall& call, const Time& time);
   // Validates a request as if it were to be signed in the current epoch, without charging the
-  // policy's limits or noting faults. The decision is in `ValidatedRequest::status`. The method
+  // policy's limits or noting faults. The decision is in `RequestEvaluation::status`. The method
   // itself fails if the root cannot sign, if the clock is behind, or with `provider_pending`.
-  Answered<ValidatedRequest> validate_unsigned(const ed25519::Point& client, const Bytes& request,
-                                               const RootId& root_id, const Now& now);
+  Answered<RequestEvaluation> validate_unsigned(const ed25519::Point& client, const Bytes& request,
+                                                const RootId& root_id, const Now& now);
   // Does a dry run of a request without evidence, as if `person` had signed it with `key`.
   Status validate_trial(const std::string& person, const ssh::PublicKey& key, const Bytes& request,
                         const Root& root, const Now& now);
@@ -171,40 +171,40 @@ class RequestValidator {
   // Maps each protected revocation entry to a description for error messages.
   using ProtectedEntries = std::map<std::pair<statement::RevocationType, std::string>, std::string>;
 
-  Status validate_into(ValidatedRequest& evaluation, const Root& root, const SignCall& call,
+  Status validate_into(RequestEvaluation& evaluation, const Root& root, const SignCall& call,
                        const Time& time);
-  Status validate_format(ValidatedRequest& evaluation, const Root& root, const SignCall& call,
+  Status validate_format(RequestEvaluation& evaluation, const Root& root, const SignCall& call,
                          std::uint64_t time_ms);
-  Status identify_requester(ValidatedRequest& evaluation, const Time& time);
-  Status identify_subscriber(ValidatedRequest& evaluation, const Root& root, const Time& time);
-  Status validate_requester(ValidatedRequest& evaluation, const Root& root, const Time& time);
-  Status check_requester_not_revoked(const ValidatedRequest& evaluation);
+  Status identify_requester(RequestEvaluation& evaluation, const Time& time);
+  Status identify_subscriber(RequestEvaluation& evaluation, const Root& root, const Time& time);
+  Status validate_requester(RequestEvaluation& evaluation, const Root& root, const Time& time);
+  Status check_requester_not_revoked(const RequestEvaluation& evaluation);
   Status check_names(const requester::Credential& credential);
-  Status find_stored_approval(ValidatedRequest& evaluation, std::uint64_t time_ms);
-  Status validate_policy(ValidatedRequest& evaluation, std::uint64_t time_ms,
+  Status find_stored_approval(RequestEvaluation& evaluation, std::uint64_t time_ms);
+  Status validate_policy(RequestEvaluation& evaluation, std::uint64_t time_ms,
                          policy::ListAdds adds);
-  Status validate_list(ValidatedRequest& evaluation, std::uint64_t time_ms);
-  Result<Bytes> to_be_signed(const ValidatedRequest& evaluation);
-  void note_crl(const ValidatedRequest& evaluation, const Root& root, std::uint64_t now_ms);
+  Status validate_list(RequestEvaluation& evaluation, std::uint64_t time_ms);
+  Result<Bytes> to_be_signed(const RequestEvaluation& evaluation);
+  void note_crl(const RequestEvaluation& evaluation, const Root& root, std::uint64_t now_ms);
 
   // The following are defined in judge_administrators.cpp.
-  Status validate_self_signature(ValidatedRequest& evaluation, const Root& root,
+  Status validate_self_signature(RequestEvaluation& evaluation, const Root& root,
                                  std::uint64_t time_ms);
   // Counts the distinct, unrevoked persons who have `role` in node.toml, and who signed the request
   // or a currently valid approval of it.
   Result<std::size_t> count_agreeing(const statement::VerifiedEvidence& verified,
                                      config::PersonRole role, std::uint64_t now_s);
   Result<ProtectedEntries> protected_entries();
-  Status check_protected(const ValidatedRequest& evaluation,
+  Status check_protected(const RequestEvaluation& evaluation,
                          const std::vector<statement::RevocationEntry>& added, std::uint64_t now_s);
 
   // The following are defined in judge_operators.cpp.
-  Status identify_among_operators(ValidatedRequest& evaluation, const statement::Tokens& tokens,
+  Status identify_among_operators(RequestEvaluation& evaluation, const statement::Tokens& tokens,
                                   std::uint64_t now_s);
-  Status check_own_operator(const ValidatedRequest& evaluation, const std::string& action,
+  Status check_own_operator(const RequestEvaluation& evaluation, const std::string& action,
                             std::uint64_t now_s);
-  Status validate_change(ValidatedRequest& evaluation, std::uint64_t now_s);
-  Status check_claim(const ValidatedRequest& evaluation, const changes::Entry& entry);
+  Status validate_change(RequestEvaluation& evaluation, std::uint64_t now_s);
+  Status check_claim(const RequestEvaluation& evaluation, const changes::Entry& entry);
 
   const config::NodeConfig& config_;
   const ed25519::Point& self_;

@@ -35,7 +35,7 @@ Status check_self_signature(const openpgp::Certificate& stored, const openpgp::S
 // Authorizes a root's own certificate. This normally takes `administrators_needed` administrators,
 // and on a node that follows a root also its own operator. Less is required if the certificate only
 // repeats what was agreed when the root was created.
-Status RequestValidator::validate_self_signature(ValidatedRequest& evaluation, const Root& root,
+Status RequestValidator::validate_self_signature(RequestEvaluation& evaluation, const Root& root,
                                                  std::uint64_t time_ms) {
   const std::string& person = evaluation.requester->person;
   if (!config_.follow && !config_.people.has_role(person, PersonRole::administrator))
@@ -150,7 +150,7 @@ Result<RequestValidator::ProtectedEntries> RequestValidator::protected_entries()
 // If the list adds a protected entry, requires the agreement of an administrator or, on a node that
 // follows a root, of its own operator. One agreement covers the whole list, so the first protected
 // entry decides.
-Status RequestValidator::check_protected(const ValidatedRequest& evaluation,
+Status RequestValidator::check_protected(const RequestEvaluation& evaluation,
                                          const std::vector<statement::RevocationEntry>& added,
                                          std::uint64_t now_s) {
   if (added.empty() || QUORATE_PLANTED(keeper_ends_root)) return Done{};

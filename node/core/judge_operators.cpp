@@ -50,7 +50,7 @@ bool RequestValidator::is_operator(const std::string& person) const {
 // Authenticates a request that operators decide. Because `AnyKey` accepts every key, unknown keys
 // are filtered here. An unknown requester is accepted only for a claim that the invitation's token
 // has approved, or for a change that this node's operator has approved.
-Status RequestValidator::identify_among_operators(ValidatedRequest& evaluation,
+Status RequestValidator::identify_among_operators(RequestEvaluation& evaluation,
                                                   const statement::Tokens& tokens,
                                                   std::uint64_t now_s) {
   QUORATE_TRY(statement::VerifiedEvidence verified,
@@ -101,7 +101,7 @@ Status RequestValidator::identify_among_operators(ValidatedRequest& evaluation,
 
 // Succeeds if an operator in this node's node.toml has signed or approved the request. `action`
 // describes the request in the error message.
-Status RequestValidator::check_own_operator(const ValidatedRequest& evaluation,
+Status RequestValidator::check_own_operator(const RequestEvaluation& evaluation,
                                             const std::string& action, std::uint64_t now_s) {
   const std::string& person = evaluation.requester->person;
   QUORATE_TRY(const std::size_t agreeing,
@@ -115,7 +115,7 @@ Status RequestValidator::check_own_operator(const ValidatedRequest& evaluation,
               "this node needs the approval of its own operator for " + action);
 }
 
-Status RequestValidator::validate_change(ValidatedRequest& evaluation, std::uint64_t now_s) {
+Status RequestValidator::validate_change(RequestEvaluation& evaluation, std::uint64_t now_s) {
   const auto& change = std::get<statement::Change>(evaluation.statement->body);
   Status agreed =
       evaluation.claim ? Status(Done{}) : check_own_operator(evaluation, "a change", now_s);
@@ -135,13 +135,13 @@ Status RequestValidator::validate_change(ValidatedRequest& evaluation, std::uint
 
 // Checks that the claimant holds the key being registered, that neither the name nor the token is
 // revoked, and that this node has signed no different claim for the invitation.
-Status RequestValidator::check_claim(const ValidatedRequest& evaluation,
+Status RequestValidator::check_claim(const RequestEvaluation& evaluation,
                                      const changes::Entry& entry) {
   if (!entry.attributes.contains(
           changes::key_attribute(*evaluation.requester->requesters.front().key)))
     return fail(Code::requester_not_allowed, "a claim must be signed by the key that it contains");
   QUORATE_CHECK(check_not_revoked(entry.name, evaluation.requester->approvers.front().key));
-  const ValidatedRequest::Claim& claim = *evaluation.claim;
+  const RequestEvaluation::Claim& claim = *evaluation.claim;
   QUORATE_TRY(const auto earlier,
               store_.releases().find_name(claim.stored_under, claim.invitation));
   if (!earlier || earlier->content == claim.change_id || QUORATE_PLANTED(claim_forgotten))

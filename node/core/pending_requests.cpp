@@ -20,7 +20,7 @@ bool is_approval(const statement::Evidence& evidence) {
 
 // Encodes the request without approvals, and with only one signature per requester key. Anybody can
 // re-encode a signature, and such duplicates would use up the evidence slots that approvals need.
-Bytes bare_request(const ValidatedRequest& evaluation) {
+Bytes bare_request(const RequestEvaluation& evaluation) {
   statement::Request request = evaluation.request;
   std::erase_if(request.evidence, is_approval);
   std::set<ssh::PublicKey> keys;
@@ -78,7 +78,7 @@ bool PendingRequests::is_operator(const ssh::PublicKey& key) const {
 
 // Selects the approvals that count here or at another operator's node, one per person. Storing any
 // others would let unauthorized people use up the request's evidence slots.
-std::vector<StoredApproval> PendingRequests::approvals_to_keep(const ValidatedRequest& evaluation,
+std::vector<StoredApproval> PendingRequests::approvals_to_keep(const RequestEvaluation& evaluation,
                                                                std::uint64_t now_s) const {
   const statement::Kind kind = evaluation.statement->kind;
   const bool takes_administrators =
@@ -121,7 +121,7 @@ Result<std::vector<StoredApproval>> PendingRequests::valid_approvals(const Store
   return still_valid;
 }
 
-void PendingRequests::note_verdict(const Point& client, const ValidatedRequest& evaluation,
+void PendingRequests::note_verdict(const Point& client, const RequestEvaluation& evaluation,
                                    const Now& now) {
   if (evaluation.lacks_only_approvals() && evaluation.way == policy::RequestPath::direct &&
       !clients_.is_guest(client)) {
@@ -187,7 +187,7 @@ Answered<Done> PendingRequests::take_pending(const Point& client, statement::Req
                     "that request would be too large with the approvals stored here");
   }
   QUORATE_TRY(
-      ValidatedRequest evaluation,
+      RequestEvaluation evaluation,
       validator_.validate_unsigned(client, statement::encode(submitted), stmt.root_id, now));
   // The need for an administrator is checked last, and one may still approve, so keep waiting.
   const bool lacks_administrator = before != nullptr && !evaluation.status &&
@@ -229,7 +229,7 @@ Answered<Done> PendingRequests::take_pending(const Point& client, statement::Req
   return outcome;
 }
 
-Status PendingRequests::store_pending(const Point& client, const ValidatedRequest& evaluation,
+Status PendingRequests::store_pending(const Point& client, const RequestEvaluation& evaluation,
                                       std::vector<StoredApproval> approvals, const Now& now) {
   const statement::Statement& stmt = *evaluation.statement;
   const StoredRequest* before = inbox_.find(evaluation.statement_id);
@@ -264,7 +264,7 @@ Status PendingRequests::store_pending(const Point& client, const ValidatedReques
 // Writes a pending verdict for a request that an ID token authenticates. The token expires within
 // minutes, and is accepted after that only if a verdict lists it. Without this verdict, a node that
 // was not asked to sign would refuse all later approvals.
-Status PendingRequests::record_token(ValidatedRequest evaluation, const Now& now) {
+Status PendingRequests::record_token(RequestEvaluation evaluation, const Now& now) {
   const auto has_token = [](const statement::Requester& signer) {
     return signer.token.has_value();
   };

@@ -38,7 +38,7 @@ class PendingRequests {
   Answered<InboxAnswer> answer(const ed25519::Point& client, const InboxCall& call, const Now& now);
   // Updates the inbox after a verdict has become durable. Errors are ignored: the response does not
   // depend on the inbox, and a client that finds its request missing submits it again.
-  void note_verdict(const ed25519::Point& client, const ValidatedRequest& evaluation,
+  void note_verdict(const ed25519::Point& client, const RequestEvaluation& evaluation,
                     const Now& now);
   // Marks pending changes that are in `published` as signed, and expires those that other changes
   // have superseded.
@@ -54,16 +54,16 @@ class PendingRequests {
  private:
   Answered<Done> take_pending(const ed25519::Point& client, statement::Request submitted,
                               const Now& now);
-  Status store_pending(const ed25519::Point& client, const ValidatedRequest& evaluation,
+  Status store_pending(const ed25519::Point& client, const RequestEvaluation& evaluation,
                        std::vector<StoredApproval> approvals, const Now& now);
-  Status record_token(ValidatedRequest evaluation, const Now& now);
+  Status record_token(RequestEvaluation evaluation, const Now& now);
   Answered<Done> take_decline(const ed25519::Point& client, const ByteArray<32>& id,
                               const Decline& decline, const Now& now);
   bool is_administrator(const ssh::PublicKey& key) const;
   // Returns whether the key belongs to an operator of this or another node. Always false on a node
   // that follows no root.
   bool is_operator(const ssh::PublicKey& key) const;
-  std::vector<StoredApproval> approvals_to_keep(const ValidatedRequest& evaluation,
+  std::vector<StoredApproval> approvals_to_keep(const RequestEvaluation& evaluation,
                                                 std::uint64_t now_s) const;
   Result<std::vector<StoredApproval>> valid_approvals(const StoredRequest& pending,
                                                       std::uint64_t now_s);

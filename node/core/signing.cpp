@@ -205,10 +205,10 @@ void Signing::begin(Batch& batch, std::size_t index, const Point& client, const 
     return;
   }
   Entry entry{index, client, call, root,
-              validator_.judge(root, client, call, {*time_ms, ticks(now)})};
+              validator_.validate(root, client, call, {*time_ms, ticks(now)})};
   entry.made_s = session->made_s;
   entry.package = std::move(session->package);
-  ValidatedRequest& evaluation = entry.judged;
+  RequestEvaluation& evaluation = entry.judged;
   evaluation.is_of_guest = clients_.is_guest(client);
   if (evaluation.waits_for_provider()) {
     QUORATE_REACHED("core: parked until a provider's keys are there");
@@ -237,7 +237,7 @@ void Signing::begin(Batch& batch, std::size_t index, const Point& client, const 
 // error may leave partial writes in the transaction, so the whole batch is rolled back and refused.
 bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, const Now& now,
                             Slots& slots) {
-  ValidatedRequest& evaluation = entry.judged;
+  RequestEvaluation& evaluation = entry.judged;
   std::optional<VerdictWriter::Spent> spent;
   if (entry.spends) spent = {entry.made_s, entry.own().hiding.bytes()};
   if (const Status written =
@@ -264,7 +264,7 @@ bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, c
 // Counts the request against its client if it failed authentication (codes 200 to 299). The entry
 // must not be an approved one.
 void Signing::count_unknown_evidence(const Entry& entry, const Now& now) {
-  const ValidatedRequest& evaluation = entry.judged;
+  const RequestEvaluation& evaluation = entry.judged;
   const bool is_unauthenticated = !evaluation.requester &&
                                   number(evaluation.status.error().code) >= 200 &&
                                   number(evaluation.status.error().code) < 300;
@@ -325,7 +325,7 @@ void Signing::answer_durable(Batch& batch, const Now& now, Slots& slots) {
   std::vector<Entry*> rsa_entries;
   ledger::Ledger::RangeRoots read;
   for (Entry& entry : batch.entries) {
-    ValidatedRequest& evaluation = entry.judged;
+    RequestEvaluation& evaluation = entry.judged;
     auto receipt = journal_.receipt(evaluation.leaf, &read);
     if (!receipt) {
       slots[entry.place] = Refused{refusal(receipt.error())};

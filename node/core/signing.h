@@ -74,7 +74,7 @@ class Signing {
     const ed25519::Point& client;
     const SignCall& call;
     const Root& root;
-    ValidatedRequest judged;
+    RequestEvaluation judged;
     bool spends = false;                      // whether the transaction spends the commitment
     std::uint64_t made_s = 0;                 // when the nonce pair was generated
     std::optional<frost::Package> package{};  // Ed25519 only; moved out by `sign_partials()`

@@ -54,7 +54,7 @@ std::uint64_t valid_until(const statement::Statement& stmt,
 // Returns the newest stored verdict with the same requester, outcome, profile and revocation list
 // number, or null if a new verdict is needed. A pending request also needs a new verdict if it has
 // evidence that no earlier verdict lists.
-const StoredVerdict* written_before(const ValidatedRequest& evaluation, std::uint64_t revocation) {
+const StoredVerdict* written_before(const RequestEvaluation& evaluation, std::uint64_t revocation) {
   if (evaluation.stored_approval) return &*evaluation.stored_approval;
   if (!evaluation.requester || evaluation.earlier.empty()) return nullptr;
   if (evaluation.is_pending()) {
@@ -104,7 +104,7 @@ Status withdraw_other_hashes(store::Releases& releases, const statement::Stateme
 }  // namespace
 
 // Decides whether the outcome gets its own ledger record, and charges the limits on such records.
-bool VerdictWriter::may_record(const ValidatedRequest& evaluation, const Now& now) {
+bool VerdictWriter::may_record(const RequestEvaluation& evaluation, const Now& now) {
   if (evaluation.outcome() == Decision::approve) return true;
   // Anybody can create an ACME account or connect as a guest. Recording their refusals would let
   // them exhaust the quota of refusal records that all requesters share.
@@ -125,7 +125,7 @@ bool VerdictWriter::may_record(const ValidatedRequest& evaluation, const Now& no
          all_refusals_.count({}, limits::refusals_per_minute, ticks(now));
 }
 
-Status VerdictWriter::write(ValidatedRequest& evaluation, const Root& root,
+Status VerdictWriter::write(RequestEvaluation& evaluation, const Root& root,
                             const std::optional<Spent>& spent,
                             std::optional<store::Transaction>& transaction, std::uint64_t time_ms,
                             const Now& now) {
@@ -151,7 +151,7 @@ Status VerdictWriter::write(ValidatedRequest& evaluation, const Root& root,
 
 // Appends a new verdict. The evidence, the persons and the refusal reason enter the ledger only as
 // salted hashes. Their plain texts are stored separately, so that they can be erased.
-Status VerdictWriter::write_new_verdict(ValidatedRequest& evaluation, const Root& root,
+Status VerdictWriter::write_new_verdict(RequestEvaluation& evaluation, const Root& root,
                                         std::uint64_t revocation, const Now& now) {
   const statement::Statement& stmt = *evaluation.statement;
   StoredVerdict stored;
@@ -207,7 +207,7 @@ Status VerdictWriter::write_new_verdict(ValidatedRequest& evaluation, const Root
 
 // Updates a stored approval after a full validation has approved the request again, for example
 // under another policy file or other revocation lists. No new ledger record is written.
-Status VerdictWriter::renew_approval(StoredVerdict before, const ValidatedRequest& evaluation) {
+Status VerdictWriter::renew_approval(StoredVerdict before, const RequestEvaluation& evaluation) {
   QUORATE_REACHED("core: approval came out again under another policy or lists");
   before.policy_file = policy_.file_hash();
   before.lists = evaluation.lists;
@@ -218,7 +218,7 @@ Status VerdictWriter::renew_approval(StoredVerdict before, const ValidatedReques
 
 // Applies the side effects of an approval. It remembers the list, bundle, release or claim that is
 // being signed. On a request's first approval, it also charges the policy's rate limits.
-Status VerdictWriter::apply_approval(const ValidatedRequest& evaluation, std::uint64_t time_ms) {
+Status VerdictWriter::apply_approval(const RequestEvaluation& evaluation, std::uint64_t time_ms) {
   QUORATE_CHECK(trust_store_.remember(*evaluation.statement));
   QUORATE_CHECK(remember_release(evaluation, time_ms));
   if (const auto& claim = evaluation.claim) {
@@ -233,7 +233,7 @@ Status VerdictWriter::apply_approval(const ValidatedRequest& evaluation, std::ui
   return Done{};
 }
 
-Status VerdictWriter::remember_release(const ValidatedRequest& evaluation, std::uint64_t time_ms) {
+Status VerdictWriter::remember_release(const RequestEvaluation& evaluation, std::uint64_t time_ms) {
   const statement::Statement& stmt = *evaluation.statement;
   const bool is_cosign = stmt.kind == statement::Kind::cosign;
   if (!(is_release(stmt.kind) || is_cosign) || evaluation.stored_approval) return Done{};
@@ -257,7 +257,7 @@ Status VerdictWriter::remember_release(const ValidatedRequest& evaluation, std::
 }
 
 // Remembers a server or CA certificate, so that the status page can show when it expires.
-Status VerdictWriter::remember_server(const ValidatedRequest& evaluation, std::uint64_t now_s) {
+Status VerdictWriter::remember_server(const RequestEvaluation& evaluation, std::uint64_t now_s) {
   const statement::Statement& stmt = *evaluation.statement;
   const x509::Holder* holder = holder_of(stmt);
   // ACME certificates are left out, because subscribers could fill the table. The front end

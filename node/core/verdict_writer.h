@@ -35,7 +35,7 @@ class VerdictWriter {
   //
   // Fails with `nonce_spent`, before writing anything, if the commitment was already spent. After
   // any other error the caller must roll back.
-  Status write(ValidatedRequest& evaluation, const Root& root, const std::optional<Spent>& spent,
+  Status write(RequestEvaluation& evaluation, const Root& root, const std::optional<Spent>& spent,
                std::optional<store::Transaction>& transaction, std::uint64_t time_ms,
                const Now& now);
 
@@ -46,13 +46,13 @@ class VerdictWriter {
   Status record_count(const Now& now);
 
  private:
-  [[nodiscard]] bool may_record(const ValidatedRequest& evaluation, const Now& now);
-  Status write_new_verdict(ValidatedRequest& evaluation, const Root& root, std::uint64_t revocation,
-                           const Now& now);
-  Status renew_approval(StoredVerdict before, const ValidatedRequest& evaluation);
-  Status apply_approval(const ValidatedRequest& evaluation, std::uint64_t time_ms);
-  Status remember_release(const ValidatedRequest& evaluation, std::uint64_t time_ms);
-  Status remember_server(const ValidatedRequest& evaluation, std::uint64_t now_s);
+  [[nodiscard]] bool may_record(const RequestEvaluation& evaluation, const Now& now);
+  Status write_new_verdict(RequestEvaluation& evaluation, const Root& root,
+                           std::uint64_t revocation, const Now& now);
+  Status renew_approval(StoredVerdict before, const RequestEvaluation& evaluation);
+  Status apply_approval(const RequestEvaluation& evaluation, std::uint64_t time_ms);
+  Status remember_release(const RequestEvaluation& evaluation, std::uint64_t time_ms);
+  Status remember_server(const RequestEvaluation& evaluation, std::uint64_t now_s);
 
   store::Store& store_;
   Journal& journal_;
