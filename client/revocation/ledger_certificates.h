@@ -9,6 +9,14 @@
 // - fill the revocation list, or
 // - add an entry that prevents nodes from building a KRL from the list.
 //
+// These goals have two exceptions:
+// - A certificate is listed on one ledger's unproven claim if nothing that was read refutes or
+//   contests the claim, up to `entries_of_one_ledger` per ledger.
+// - Access statements are not cross-checked at all. If one ledger attributes an unexpired approval
+//   to a revoked person, the verdict's document hash is listed as a `request` entry. A malicious
+//   node can thus add any hash, such as that of another person's statement or request. It can also
+//   use up `max_accesses`, which crowds out the ledgers that are read later and causes a gap.
+//
 // A list has capacity for about 5,000 certificates, and people get a new one every day or hour. So
 // only unexpired certificates are listed. An SSH certificate stays listed until an hour after its
 // expiry. If every node has erased the expiry, the longest validity that the profile allows is
@@ -222,7 +230,8 @@ class Certificates {
 
   // The revoked people's names and keys. With `takes_issued_`, it also has the keys in `keys_`.
   std::set<std::string> people_;
-  // The revoked people's unexpired access statements: the expiry by document hash.
+  // The unexpired access statements that any ledger attributes to the revoked people: the expiry by
+  // document hash.
   std::map<ledger::Hash, std::uint64_t> accesses_;
   std::set<std::string> keys_;
   std::set<ledger::Hash> requests_;

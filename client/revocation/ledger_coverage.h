@@ -1,5 +1,7 @@
 // Decides whether enough ledgers were read to have found every unexpired certificate. Signing takes
-// t of an epoch's n members, so any n - t + 1 complete ledgers include that of a signer.
+// t of an epoch's n members, so any n - t + 1 complete ledgers include that of a signer. That
+// signer may be malicious and omit its approval, so a certificate can be missed without a gap while
+// its honest signers' ledgers are unread.
 //
 // A ledger copy is complete for an epoch if both of these hold:
 // - The node can add no relevant approval. Either the copy records that the node left the epoch, or

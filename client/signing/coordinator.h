@@ -14,11 +14,11 @@
 // same actions. Nodes do not trust it, and it trusts no node: the worst result of any response is
 // `Failed`.
 //
-// Progress. The request succeeds as long as t nodes are honest and sign. A node has at most one
-// outstanding call, so a silent node blocks only one session. After the hedge delay (see
-// `HedgeBounds`), another session opens in parallel. At most n - t + 1 sessions are opened, plus
-// one each time a node has forgotten its nonce pair or is too busy to use it. A node may do that
-// four times (`stale_answers_limit`).
+// Progress. The request succeeds as long as t nodes are honest and sign before the deadline. A node
+// has at most one outstanding call, so a silent node blocks only one session. After the hedge delay
+// (see `HedgeBounds`), another session opens in parallel. At most n - t + 1 sessions are opened,
+// plus one each time a node has forgotten its nonce pair or is too busy to use it. A node that does
+// so more than four times (`stale_answers_limit`) is excluded, even if it is honest.
 //
 // Choice of signers. `SignerPool::ranked()` prefers fast nodes with no history of faults. A session
 // that would need a member of `Task::blamed` is delayed so that others can become ready, but only

@@ -19,7 +19,8 @@
 
 namespace quorate::frost {
 
-// One member's secret share of a root. Custody unseals it only for the duration of one operation.
+// One member's secret share of a root. Custody unseals it for one operation or batch, and may be
+// configured to cache it between uses (node/custody/open_shares.h).
 struct Share {
   Identifier holder;
   Epoch epoch;

@@ -6,8 +6,10 @@
 //
 // - A member of the new epoch replaces its share only if it has stored its own confirm, and the new
 //   share, for exactly this transcript.
-// - A node that the new epoch excludes gives up its share only if its administrators signed the
-//   proposal and a threshold of its own quorum dealt.
+// - A node that the new epoch excludes gives up its share only if enough administrators signed the
+//   proposal and a threshold of its quorum dealt. Members of the shared group `operators` count as
+//   administrators (see `ConsentCheck`), and the node's own operator is not asked. For a limited
+//   time after a reshare, the previous quorum qualifies too (see `who_may_evict()`).
 //
 // This header is internal to node/ceremony.
 

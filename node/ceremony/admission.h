@@ -65,8 +65,10 @@ Result<ceremony::EpochRecord> stored_record(ByteView bytes);
 // key.
 //
 // On a node that follows a root, the members of the shared group `operators` also count as
-// administrators. An approval that depends on them must wait for the node's own operator as well.
-// Callers detect this case with `proposer()`.
+// administrators. If an approval depends on them, which `proposer()` detects, the node opens the
+// ceremony only once its own operator has accepted too. Removal is different:
+// `Activation::give_share_up()` requires deals from a threshold of members, but does not wait for
+// the node's own operator.
 class ConsentCheck {
  public:
   // Returns the name of the member of `operators` who has this key, if any.

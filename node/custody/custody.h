@@ -2,8 +2,8 @@
 // the disk. `Custody` therefore offers operations on shares, and no method returns a share. Callers
 // store only sealed (encrypted) blobs, described in sealed_blob.h, and the ids of the backend keys
 // that sealed them. Destroying such a key makes every copy of its blobs undecryptable, including
-// copies in backups. Shares are decrypted in this process for use, except for resident RSA shares,
-// which stay inside the token (the HSM).
+// copies in backups, with the exceptions that `Backend::destroy_key()` lists. Shares are decrypted
+// in this process for use, except for resident RSA shares, which stay inside the token (the HSM).
 //
 // A FROST ceremony makes these calls, in order (docs/protocol/ceremonies.md):
 //
