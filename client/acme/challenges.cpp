@@ -53,7 +53,8 @@ Result<acme::ValidationResult> validation_result_in(const encoding::Signed& answ
   QUORATE_TRY(const ed25519::Point key, ed25519::Point::parse(node));
   QUORATE_TRY(acme::ValidationResult result,
               acme::verify_validation_result(answer, key, validation.order, validation.place));
-  if (result.seen.method != validation.method) return fail(Code::malformed, "wrong challenge type");
+  if (result.seen.method != validation.method)
+    return fail(Code::malformed, "its validation result has the wrong challenge type");
   return result;
 }
 

@@ -40,7 +40,9 @@ class MixedEntropy final : public Entropy {
 Result<Hellos> hear_members(const ToDealer& to_dealer, MixedEntropy& entropy) {
   const std::vector<ceremony::Member>& members = to_dealer.proposal.target.members;
   if (to_dealer.messages.size() != 2 * members.size())
-    return fail(Code::wrong_participants, "a hello and an opening of each member are needed");
+    return fail(Code::wrong_participants,
+                "the dealer received the wrong number of messages: a hello and an opening of each "
+                "member are needed");
   auto next = to_dealer.messages.begin() + std::ssize(members);
   auto hellos = check_hellos(to_dealer.proposal, {to_dealer.messages.begin(), next});
   if (!hellos) return Unexpected(hellos.error().error);

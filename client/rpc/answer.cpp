@@ -206,9 +206,11 @@ Result<audit::Page> decode_history(const Answer& answer) {
   QUORATE_CHECK(page.texts.add_encoded(wire::view(history.packed_texts())));
   const std::size_t packed = page.leaves.size() + page.texts.size();
   if (packed > wire::max_fields)
-    return fail(Code::too_large, "it packed " + std::to_string(packed) + " leaves and texts");
+    return fail(Code::too_large, "its ledger response is too large: it packed " +
+                                     std::to_string(packed) + " leaves and texts");
   if (packed > 0 && history.leaves_size() + history.texts_size() > 0)
-    return fail(Code::malformed, "it packed only some of its leaves and texts");
+    return fail(Code::malformed,
+                "its ledger response is malformed: it packed only some of its leaves and texts");
   for (const std::string& leaf : history.leaves()) page.leaves.add(wire::view(leaf));
   for (const wire::v1::Text& text : history.texts()) {
     QUORATE_TRY(const ledger::Salt salt,

@@ -66,12 +66,14 @@ Expected<Signature, AggregateFault> aggregate(const std::vector<Partial>& partia
                                               const VerificationShares& verification_shares) {
   if (!is_one_for_each_signer(partials, package)) {
     return fault(Code::wrong_participants,
-                 "aggregation takes one partial for each signer of the package, ascending");
+                 "can't combine the partial signatures: aggregation takes one partial for each "
+                 "signer of the package, ascending");
   }
   for (const Partial& partial : partials) {
     if (!verification_shares.contains(partial.signer)) {
-      return fault(Code::wrong_participants, "no verification share of participant " +
-                                                 std::to_string(partial.signer.number()));
+      return fault(Code::wrong_participants,
+                   "can't combine the partial signatures: no verification share of participant " +
+                       std::to_string(partial.signer.number()));
     }
   }
 

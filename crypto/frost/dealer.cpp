@@ -26,7 +26,8 @@ Scalar proof_challenge(Identifier dealer, const Point& constant, const Point& co
 }  // namespace
 
 Result<Proof> Proof::parse(ByteView bytes) {
-  if (bytes.size() != 64) return fail(Code::malformed, "a proof must have 64 bytes");
+  if (bytes.size() != 64)
+    return fail(Code::malformed, "malformed proof of possession: a proof must have 64 bytes");
   QUORATE_TRY(const Point commitment, Point::parse(bytes.first(32)));
   QUORATE_TRY(const Scalar response, Scalar::parse(bytes.subspan(32)));
   return Proof{commitment, response};
@@ -61,7 +62,8 @@ Result<Polynomial> Polynomial::of(std::vector<SecretScalar> coefficients) {
   const bool has_zero = std::any_of(coefficients.begin(), coefficients.end(),
                                     [](const SecretScalar& c) { return c.is_zero(); });
   if (coefficients.empty() || has_zero) {
-    return fail(Code::malformed, "a polynomial needs coefficients other than zero");
+    return fail(Code::malformed,
+                "can't split the key into shares: a polynomial needs coefficients other than zero");
   }
   return Polynomial(std::move(coefficients));
 }

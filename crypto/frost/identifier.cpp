@@ -10,7 +10,8 @@ Result<Identifier> Identifier::make(std::uint32_t number) {
   if ((number == 0 && !QUORATE_PLANTED(any_signer)) ||
       number > std::numeric_limits<std::uint16_t>::max()) {
     return fail(Code::unknown_participant,
-                "participants are numbered 1 to 65535, not " + std::to_string(number));
+                "invalid member index: participants are numbered 1 to 65535, not " +
+                    std::to_string(number));
   }
   return Identifier(static_cast<std::uint16_t>(number));
 }

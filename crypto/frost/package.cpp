@@ -67,12 +67,14 @@ Result<Package> Package::make(const Quorum& quorum, Bytes message, std::vector<C
   const std::vector<Identifier> signers = signers_of(chosen);
   if (QUORATE_PLANTED(any_signer)) return Package(quorum, std::move(message), std::move(chosen));
   if (!is_strictly_ascending(signers)) {
-    return fail(Code::wrong_participants, "the commitments are not in ascending order of signer");
+    return fail(Code::wrong_participants,
+                "invalid signing package: the commitments are not in ascending order of signer");
   }
   for (const Identifier signer : signers) {
     if (std::find(quorum.members.begin(), quorum.members.end(), signer) == quorum.members.end()) {
-      return fail(Code::wrong_participants,
-                  "participant " + std::to_string(signer.number()) + " is not a member");
+      return fail(Code::wrong_participants, "invalid signing package: participant " +
+                                                std::to_string(signer.number()) +
+                                                " is not a member");
     }
   }
   return Package(quorum, std::move(message), std::move(chosen));
@@ -114,11 +116,13 @@ Scalar challenge(const Point& group_commitment, const Point& group_key, ByteView
 Result<Scalar> lagrange_coefficient(std::span<const Identifier> set, Identifier signer,
                                     std::uint16_t x) {
   if (!is_strictly_ascending(set) && !QUORATE_PLANTED(any_signer)) {
-    return fail(Code::wrong_participants, "the set is not strictly ascending");
+    return fail(Code::wrong_participants,
+                "invalid set of participants: the set is not strictly ascending");
   }
   if (std::find(set.begin(), set.end(), signer) == set.end()) {
-    return fail(Code::unknown_participant,
-                "participant " + std::to_string(signer.number()) + " is not in the set");
+    return fail(Code::unknown_participant, "invalid set of participants: participant " +
+                                               std::to_string(signer.number()) +
+                                               " is not in the set");
   }
   // Compute the product of (x - j) / (i - j) over all j != i, where i is `signer`. The denominator
   // is nonzero, because the indices are distinct and far below the group order.

@@ -34,7 +34,8 @@ Result<Commitments> next_commitments(Sharing sharing, const Commitments& base,
                                      const std::map<Identifier, Commitments>& deals) {
   const bool is_refresh = sharing == Sharing::refresh;
   if (base.empty() || deals.size() < base.size()) {
-    return fail(Code::wrong_participants, "fewer dealers than the threshold");
+    return fail(Code::wrong_participants,
+                "can't make new shares: fewer dealers than the threshold");
   }
   const std::size_t dealt = is_refresh ? base.size() - 1 : deals.begin()->second.size();
   std::vector<PublicSum> sums(is_refresh ? base.size() : dealt);

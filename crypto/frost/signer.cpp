@@ -48,17 +48,21 @@ Result<Response> respond(const Share& share, NoncePair nonce, const Package& pac
   QUORATE_INVARIANT(nonce.commitment_.signer == share.holder);
 
   if (package.epoch() != share.epoch) {
-    return fail(Code::wrong_epoch, "the package is for another epoch of this root");
+    return fail(Code::wrong_epoch,
+                "invalid signing package: the package is for another epoch of this root");
   }
   const Commitment* own_commitment = package.find(share.holder);
   if (own_commitment == nullptr || *own_commitment != nonce.commitment_) {
-    return fail(Code::commitment_mismatch, "the package does not carry this nonce's commitment");
+    return fail(Code::commitment_mismatch,
+                "invalid signing package: the package does not carry this nonce's commitment");
   }
 
   const BindingFactors factors = binding_factors(package);
 
   const SecretScalar bound = nonce.hiding_ + factors.at(share.holder) * nonce.binding_;
-  if (bound.is_zero()) return fail(Code::identity_reached, "our own nonces cancel each other");
+  if (bound.is_zero())
+    return fail(Code::identity_reached,
+                "can't make a partial signature: our own nonces cancel each other");
   QUORATE_TRY(const Point commitment, group_commitment(package, factors));
   const Scalar c = challenge(commitment, package.group_key(), package.message());
   const Scalar lambda = lagrange_coefficient(package, share.holder);

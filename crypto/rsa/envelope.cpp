@@ -36,7 +36,7 @@ Result<Bytes> seal(const Share& share, const DealContext& context,
                    const dkg::ReceivePublicKey& receiver, Entropy& entropy) {
   const dkg::ReceiveKey ephemeral = dkg::ReceiveKey::generate(entropy);
   const auto shared = dkg::box_key(ephemeral, receiver);
-  if (!shared) return fail(Code::malformed, "a receive key of low order");
+  if (!shared) return fail(Code::malformed, "can't encrypt a share to a receive key of low order");
   Bytes envelope(envelope_size(context.dealt_bits));
   std::ranges::copy(ephemeral.public_key, envelope.begin());
   ScratchBytes plain(envelope.size() - crypto_box_SEALBYTES);

@@ -161,7 +161,8 @@ Result<Bytes> combine(const Sharing& sharing, const Padded& message, const Parti
   const std::size_t members = sharing.verification_keys.size();
   if (partials.size() != sharing.threshold || partials.begin()->first == 0 ||
       partials.rbegin()->first > members)
-    return fail(Code::wrong_participants, "a signature takes the partials of exactly t members");
+    return fail(Code::wrong_participants,
+                "wrong set of RSA signers: a signature takes the partials of exactly t members");
   const auto invalid = [] {
     return fail(Code::partial_invalid,
                 "these partial signatures do not combine into a valid signature");

@@ -156,7 +156,8 @@ Status check_commitments(const Change& change, const SubDeal& deal) {
     product = number < modulus.value() ? modulus.product(product, number) : Integer();
   }
   if (modulus.is_unit(product)) return Done{};
-  return fail(Code::deal_invalid, "a commitment is out of range, or has a factor of the modulus");
+  return fail(Code::deal_invalid,
+              "invalid RSA deal: a commitment is out of range, or has a factor of the modulus");
 }
 
 std::optional<Share> open_sub_share(const Change& change, const Delivery& delivery,

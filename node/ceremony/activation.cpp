@@ -106,7 +106,9 @@ CeremonyReply Activation::on(const ceremony::call::Activate& call) {
   // Token keys are named after a prefix of the id. A collision could destroy another ceremony's
   // keys.
   QUORATE_TRY(const bool has_namesake, store_.ceremonies().has_namesake(certified.id));
-  if (has_namesake) return refuse(Code::limits, "another ceremony has this name in the token");
+  if (has_namesake)
+    return refuse(Code::limits,
+                  "another ceremony has this name in the token (their ids begin alike)");
   CeremonyRow row = known ? *std::move(known) : CeremonyRow();
   return is_member ? activate_member(certified, std::move(row))
                    : give_share_up(certified, std::move(row));
@@ -142,7 +144,8 @@ Status Activation::check_is_for_own_root(const Certified& certified) {
   if (const StoredRoot* own = roots_.find(proposal.root)) {
     if (!has_key || !is_same_root(certified.claimed, own->record)) return name_conflict;
     if (proposal.is_imported() == own->life.is_imported()) return Done{};
-    return fail(Code::base_differs, "whether a root was imported never changes");
+    return fail(Code::base_differs,
+                "the proposal and this node disagree on whether the root was imported");
   }
   if (has_key) {
     QUORATE_TRY(const auto name, store_.roots().name_of(certified.claimed.root_id()));

@@ -152,13 +152,14 @@ Status check_timed_refresh(const config::NodeConfig& config, const StoredRoot& o
 Result<Proposal> stored_proposal(ByteView bytes) {
   Result<Proposal> proposal = ceremony::decode_proposal(bytes);
   if (!proposal || !ceremony::check(*proposal))
-    return fail(Code::io, "a stored proposal is damaged");
+    return fail(Code::io, "a stored proposal is damaged in the node's database");
   return proposal;
 }
 
 Result<EpochRecord> stored_record(ByteView bytes) {
   Result<EpochRecord> record = ceremony::decode_epoch_record(bytes);
-  if (!record) return fail(Code::io, "the stored record of a ceremony is damaged");
+  if (!record)
+    return fail(Code::io, "the stored record of a ceremony is damaged in the node's database");
   return record;
 }
 

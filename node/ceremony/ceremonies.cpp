@@ -91,7 +91,9 @@ Status Ceremonies::finish_handover(const store::HandOverRow& row,
                                    const std::set<Bytes>& retirements,
                                    const std::function<Status()>& writes) {
   QUORATE_TRY(const std::optional<std::string> root, store_.roots().name_of(row.root_id));
-  if (!root) return fail(Code::io, "a stored hand-over belongs to an unknown root");
+  if (!root)
+    return fail(Code::io,
+                "the node's database is damaged: a stored hand-over belongs to an unknown root");
   QUORATE_TRY(const auto known, store_.retirements().of_root(row.root_id));
   roots_.mark_stale(*root);
   return context_.durably([&]() -> Status {

@@ -125,7 +125,10 @@ Status CeremonyContext::write_abort(CeremonyRow& row, AbortReason reason) {
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
   const ceremony::Member* self =
       (row.hello ? proposal.target : proposal.base).find(identity_.public_key());
-  if (self == nullptr) return fail(Code::io, "a stored ceremony is not this node's");
+  if (self == nullptr)
+    return fail(Code::io,
+                "the node's database is damaged or belongs to another node: a stored ceremony is "
+                "not this node's");
   row.answer =
       sign(ceremony::abort_label, ceremony::encode(ceremony::Abort{row.id, self->index, reason}));
   row.deals.clear();

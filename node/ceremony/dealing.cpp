@@ -138,7 +138,8 @@ Answered<Received> Dealing::receive(const CeremonyRow& row, const std::vector<Si
     hellos.assign(messages.begin(), first_deal);
     if (row.deal && !are_same_bodies(row.hellos, hellos)) return other_inputs("hellos");
   } else if (!row.deal) {
-    return refuse(Code::message_differs, "this node has not dealt yet: the hellos come first");
+    return refuse(Code::message_differs,
+                  "ceremony step out of order: this node has not dealt yet: the hellos come first");
   }
   std::vector<Signed> deals(first_deal, messages.end());
   QUORATE_CHECK(context_.check_window(proposal));
@@ -276,7 +277,8 @@ CeremonyReply Dealing::open_random(CeremonyRow row, const Proposal& proposal,
 CeremonyReply Dealing::receive_rsa(CeremonyRow row, const Proposal& proposal,
                                    const std::vector<Signed>& deals) {
   if (row.state == store::CeremonyState::hello_sent)
-    return refuse(Code::message_differs, "the hellos come before the deal");
+    return refuse(Code::message_differs,
+                  "ceremony step out of order: the hellos come before the deal");
   if (row.state != store::CeremonyState::dealt) return context_.ended(row);
   QUORATE_CHECK(context_.check_window(proposal));
   QUORATE_CHECK(context_.check_fits(proposal));

@@ -341,7 +341,9 @@ Status HandOvers::write_part(const Row& row, const ceremony::HandoverPart& part,
   if (const auto* names = std::get_if<ceremony::HandoverNames>(&part)) {
     const auto kind = statement::release_kind(find_root(row.root_id)->record.purpose);
     if (!kind || !has_names(*kind))
-      return fail(Code::malformed, "a root of this purpose releases no names");
+      return fail(
+          Code::malformed,
+          "the hand-over lists released names, but a root of this purpose releases no names");
     if (QUORATE_PLANTED(names_not_handed_over)) return Done{};
     for (const ceremony::ReleasedName& released : *names)
       QUORATE_CHECK(store_.releases().merge_name(row.root_id, released.name,

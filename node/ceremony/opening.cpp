@@ -39,7 +39,9 @@ CeremonyAnswer greeting(const store::CeremonyRow& row) {
 CeremonyReply Ceremonies::on(const ceremony::call::Open& call) {
   QUORATE_TRY(const Proposal proposal, ceremony::decode_proposal(call.proposal));
   if (!call.operator_word.empty() && !proposal.needs_operators() && !config_.follow) {
-    return refuse(Code::malformed, "a ceremony of this kind takes no operator's signature");
+    return refuse(
+        Code::malformed,
+        "malformed ceremony request: a ceremony of this kind takes no operator's signature");
   }
   const ceremony::Id id = ceremony::id(proposal);
   QUORATE_TRY(const std::optional<CeremonyRow> known, store_.ceremonies().find(id));
@@ -152,7 +154,10 @@ CeremonyReply Ceremonies::begin(const Proposal& proposal, const Consents& consen
   // Token keys are named after a prefix of the id. If two ceremonies had the same prefix, ending
   // one would destroy the other's share.
   QUORATE_TRY(const bool has_namesake, store_.ceremonies().has_namesake(row.id));
-  if (has_namesake) return refuse(Code::limits, "another ceremony has this name in the token");
+  if (has_namesake)
+    return refuse(
+        Code::limits,
+        "another ceremony has this name in the token (their ids begin alike); make a new proposal");
 
   if (const Member* receiver = proposal.target.find(identity_.public_key())) {
     std::vector<frost::Identifier> dealers;

@@ -94,7 +94,7 @@ Result<CeremonyCall> decode_ceremony(const v1::CeremonyAsk& message) {
       return decode_messages<ceremony::call::Evidence>(message.evidence());
     case v1::CeremonyAsk::STEP_NOT_SET: break;
   }
-  return fail(Code::malformed, "the ceremony request has no step");
+  return fail(Code::malformed, "malformed request: it names no ceremony step that this node knows");
 }
 
 Result<Call> decode_give(const v1::Give& message) {
@@ -348,8 +348,10 @@ Result<Call> decode(const v1::Ask& message) {
     case v1::Ask::kSign: {
       const v1::SignRequest& sign = message.sign();
       QUORATE_CHECK(check_count(sign.commitments_size(), max_commitments, "commitments"));
-      if (sign.proof() > 1) return fail(Code::malformed, "`proof` is 0 or 1");
-      if (sign.brief() > 1) return fail(Code::malformed, "`brief` is 0 or 1");
+      if (sign.proof() > 1)
+        return fail(Code::malformed, "malformed request: `proof` must be 0 or 1");
+      if (sign.brief() > 1)
+        return fail(Code::malformed, "malformed request: `brief` must be 0 or 1");
       QUORATE_TRY(const RootId root, id(sign.root(), "a root id"));
       return Call(SignCall{wire::copied(sign.request()), root, sign.epoch(),
                            wire::still_encoded(sign.commitments()), wire::copied(sign.first()),
@@ -360,7 +362,8 @@ Result<Call> decode(const v1::Ask& message) {
       return Call(std::move(step));
     }
     case v1::Ask::kHistory:
-      if (message.history().packed() > 1) return fail(Code::malformed, "`packed` is 0 or 1");
+      if (message.history().packed() > 1)
+        return fail(Code::malformed, "malformed request: `packed` must be 0 or 1");
       return Call(History{message.history().from(), message.history().count(),
                           message.history().consistent_with(), message.history().packed() == 1});
     case v1::Ask::kPublish: {
@@ -399,7 +402,8 @@ Result<Call> decode(const v1::Ask& message) {
     }
     case v1::Ask::BODY_NOT_SET: break;
   }
-  return fail(Code::malformed, "the request has no body");
+  return fail(Code::malformed,
+              "the request has no body, or is of a type that this node does not know");
 }
 
 v1::Answer encode(const Answer& answer) {

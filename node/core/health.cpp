@@ -225,7 +225,9 @@ Answered<Pass> HealthCheck::answer(const ed25519::Point& client, const Trial& ca
   const Root* const root = roots_.find(call.root);
   if (root == nullptr) return refuse(Code::unknown_root, "this node has no share of that root");
   if (call.kind > UINT8_MAX || (call.key.empty() && !call.request.empty()))
-    return refuse(Code::malformed, "a trial needs a kind below 256, and a key if it has a request");
+    return refuse(
+        Code::malformed,
+        "malformed request: a trial needs a kind below 256, and a key if it has a request");
   Status status = Done{};
   if (call.key.empty()) {
     status = try_for_anybody(*root, call.kind == 0

@@ -90,7 +90,8 @@ class Buckets final : public policy::Limits {
 Status validate_first_signature(RequestEvaluation& evaluation, const Root& root, ByteView first) {
   const auto* file = std::get_if<minisign::File>(&evaluation.statement->body);
   if (file == nullptr || first.size() != sizeof(ed25519::Signature))
-    return fail(Code::malformed, "`first` must be 64 bytes, and is only for minisign");
+    return fail(Code::malformed,
+                "malformed request: `first` must be 64 bytes, and is only for minisign");
   if (!ed25519::verifies(root.record.group_key(), file->blake2b, first))
     return fail(Code::signature_invalid, "`first` is not this root's signature of the file");
   append(evaluation.first, first);

@@ -434,7 +434,7 @@ Answered<InboxAnswer> PendingRequests::answer(const Point& client, const InboxCa
   ByteArray<32> id{};
   const bool has_submission = !call.approved.empty() || call.decline;
   if (call.id.size() > id.size() || (has_submission && call.id.size() < id.size()))
-    return refuse(Code::malformed, "a request id must be 32 bytes");
+    return refuse(Code::malformed, "malformed request: a request id must be 32 bytes");
   std::ranges::copy(call.id, id.begin());
   if (!call.approved.empty()) {
     QUORATE_TRY(statement::Request submitted, statement::decode_request(call.approved));

@@ -154,7 +154,8 @@ Result<Signing::Session> Signing::check_session(const Root& root, const Point& c
   if (!commitments) return fail(Code::commitments_malformed, commitments.error().message);
   if (!root.record.signs_in_sessions()) {
     if (commitments->empty()) return Session{};
-    return fail(Code::commitments_malformed, "an RSA root signs without commitments");
+    return fail(Code::commitments_malformed,
+                "the request has commitments, but an RSA root signs without commitments");
   }
   // Require exactly t commitments, from members only and in ascending order, before the request is
   // validated or a nonce is spent.
@@ -162,7 +163,8 @@ Result<Signing::Session> Signing::check_session(const Root& root, const Point& c
   if (!package) return fail(Code::commitments_malformed, package.error().message);
   const frost::Commitment* own = package->find(root.share->holder);
   if (own == nullptr) {
-    return fail(Code::commitments_malformed, "this session is not for this node");
+    return fail(Code::commitments_malformed,
+                "this session is not for this node: the request has no commitment from it");
   }
   const Result<std::uint64_t> made_s = custody_.check_nonce(
       root.record.root_id(), root.quorum->epoch, client.bytes(), *own, now.clocks);
@@ -452,7 +454,8 @@ Answered<const Root*> Signing::admit_commit(const Point& client, const Commit& c
   const Answered<const Root*> root = roots_.signer(call.root, call.epoch, nullptr, now);
   if (!root) return root;
   if (!(*root)->record.signs_in_sessions())
-    return refuse(Code::commitments_malformed, "an RSA root signs without commitments");
+    return refuse(Code::commitments_malformed,
+                  "commitments were requested, but an RSA root signs without commitments");
   if (call.count < 1 || call.count > ceremony::max_pairs)
     return refuse(Code::malformed, "a client may request 1 to 64 commitments at a time");
   if (!commits_.count(client.bytes(), limits_.commits_per_second, ticks(now)) ||

@@ -180,7 +180,8 @@ class FileBackend final : public Backend {
   Result<DataKey> unwrap(const KeyId& key, ByteView wrapped, ByteView aad) override {
     QUORATE_TRY(const SecretBytes<32> opened, open_key(key));
     std::optional<DataKey> data_key = unbox(opened, wrapped, aad);
-    if (!data_key) return fail(Code::blob_damaged, "the wrapped data key has changed");
+    if (!data_key)
+      return fail(Code::blob_damaged, "sealed data is damaged: the wrapped data key has changed");
     return *std::move(data_key);
   }
 

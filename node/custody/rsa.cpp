@@ -76,7 +76,9 @@ Status check_known_answer(ResidentShares& token, const RsaShareRef& share) {
 Result<dkg::ReceiveKey> only_receive_key(Backend& backend, const CeremonyId& ceremony,
                                          ByteView sealed) {
   QUORATE_TRY(auto keys, open_receive_keys(backend, ceremony, sealed));
-  if (keys.size() != 1) return fail(Code::wrong_participants, "an RSA key has one dealer");
+  if (keys.size() != 1)
+    return fail(Code::wrong_participants,
+                "this ceremony has the wrong number of dealers: an RSA key has one dealer");
   return std::move(keys.begin()->second);
 }
 

@@ -20,10 +20,10 @@ Status check_order(Custody& custody, const ShareRef& share, const PartialOrder& 
   // Both keys come from the node's own store, so a client cannot cause a mismatch.
   QUORATE_INVARIANT(order.package.group_key() == share.group_key);
   if (order.package.epoch() != share.epoch)
-    return fail(Code::wrong_epoch, "the package is for another epoch of this root");
+    return fail(Code::wrong_epoch, "the signing request is for another epoch of this root");
   const frost::Commitment* own = order.package.find(share.holder);
   if (own == nullptr)
-    return fail(Code::unknown_participant, "the package does not ask this member to sign");
+    return fail(Code::unknown_participant, "the signing request does not ask this member to sign");
   QUORATE_CHECK(custody.check_nonce(share.root, share.epoch, order.peer, *own, clocks));
   return Done{};
 }

@@ -15,7 +15,8 @@ Result<std::string> origin_in(std::string_view note) {
   const std::size_t slash = line.find('/');
   if (slash == std::string_view::npos || !encoding::is_name(line.substr(0, slash)) ||
       !encoding::is_name(line.substr(slash + 1))) {
-    return fail(Code::malformed, "a checkpoint must begin with the names of a quorum and a node");
+    return fail(Code::malformed,
+                "malformed checkpoint: it must begin with the names of a quorum and a node");
   }
   return std::string(line);
 }

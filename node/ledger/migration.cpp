@@ -103,9 +103,9 @@ Status write_serials_back(store::Store& store, ledger::Ledger& ledger) {
     QUORATE_TRY(const ledger::Leaf stored_leaf, ledger.leaf(live.number(0)));
     const auto* verdict = std::get_if<ledger::Verdict>(&stored_leaf.record.body);
     if (verdict == nullptr) {
-      return fail(Code::ledger_rewritten, "a stored serial names leaf " +
-                                              std::to_string(live.integer(0)) +
-                                              ", which is not a verdict");
+      return fail(Code::ledger_rewritten,
+                  "the node's database is damaged: a stored serial names leaf " +
+                      std::to_string(live.integer(0)) + ", which is not a verdict");
     }
     QUORATE_TRY(const auto root_id, sql::exactly<32>(live.view(1)));
     QUORATE_CHECK(

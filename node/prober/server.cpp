@@ -145,7 +145,7 @@ Status serve(int listening) {
   if (fcntl(listening, F_SETFL, 0) != 0) return cannot("wait on", "the socket");
   // Never deleted, since its threads never end.
   static Threads* const threads = new Threads(listening, affordable_threads());
-  if (!threads->keep_one_idle()) return fail(Code::io, "has no thread to serve with");
+  if (!threads->keep_one_idle()) return fail(Code::io, "can't start a thread to serve requests");
   return Done{};
 }
 

@@ -468,7 +468,9 @@ Status Replica::LockedTransactions::set_settings(const ledger::Hash& settings) {
 Status Replica::LockedTransactions::before_begin() {
   QUORATE_IF_PLANTED(hello_outside_turn, Planted::take_lock_again(*this));
   if (phase_ == Phase::outside)
-    return fail(Code::io, "a replica may write only while it holds the lock");
+    return fail(
+        Code::io,
+        "internal error: a replica may write only while it holds the lock; please report this");
   if (has_failed_) return fail(Code::io, refusal_->error.message);
   pending_ = {};
   return Done{};

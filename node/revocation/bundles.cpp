@@ -121,7 +121,8 @@ Status check_form(const Envelope& envelope) {
                   [](const Bytes& signature) { return signature.size() > signature_size_limit; });
   if (envelope.payload.size() > statement::largest_statement || has_long_signature ||
       envelope.signatures.size() > signature_count_limit) {
-    return fail(Code::too_large, "the limit is 768 KiB and 16 signatures");
+    return fail(Code::too_large,
+                "the document is too large to publish: the limit is 768 KiB and 16 signatures");
   }
   return Done{};
 }
@@ -341,7 +342,7 @@ Result<std::optional<Hash>> TrustStore::first_bundle() {
   QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
   if (versions.empty()) return rows.trusted_bundle();
   QUORATE_TRY(const std::optional<BundleRow> first, rows.bundle(versions.front()));
-  if (!first) return fail(Code::io, "a bundle vanished while it was read");
+  if (!first) return fail(Code::io, "a bundle vanished from the node's database while it was read");
   return std::optional(first->hash);
 }
 

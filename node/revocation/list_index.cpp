@@ -17,7 +17,8 @@ IndexedList indexed(const ListRow& row, statement::RevocationContents contents) 
 Status read_lists(const std::vector<ListRow>& rows, std::vector<IndexedList>& out) {
   for (const ListRow& row : rows) {
     auto contents = statement::parse_revocation(row.payload);
-    if (!contents) return fail(Code::io, "a stored revocation list is damaged");
+    if (!contents)
+      return fail(Code::io, "a stored revocation list is damaged in the node's database");
     out.push_back(indexed(row, *std::move(contents)));
   }
   return Done{};
@@ -58,7 +59,7 @@ Result<ListIndex> ListIndex::read(Rows& rows) {
   for (const Hash& hash : hashes) {
     QUORATE_TRY(const std::optional<Bytes> bytes, rows.batch(hash));
     auto batch = statement::decode_batch(bytes.value_or(Bytes()));
-    if (!batch) return fail(Code::io, "a stored batch is damaged");
+    if (!batch) return fail(Code::io, "a stored batch is damaged in the node's database");
     index.batches_[hash] = std::make_shared<const statement::Batch>(*std::move(batch));
   }
   QUORATE_TRY(const std::vector<RootId> root_ids, rows.list_roots());

@@ -183,7 +183,8 @@ Result<ListRow> Rows::list(const RootId& root_id, const Hash& document) {
                       "SELECT root_id, number, document, list, issued, next_update, payload, "
                       "signature FROM holding_list_kept WHERE root_id = ?1 AND document = ?2",
                       root_id, document));
-  if (!row) return fail(Code::io, "a revocation list vanished while it was read");
+  if (!row)
+    return fail(Code::io, "a revocation list vanished from the node's database while it was read");
   return *std::move(row);
 }
 

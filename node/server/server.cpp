@@ -271,7 +271,8 @@ void Connection::on_frame(const Result<Bytes>& frame) {
   }
   if (open_.contains(call->id())) {
     dismiss(*stream_,
-            {Code::malformed, "two open requests with the id " + std::to_string(call->id())});
+            {Code::malformed, "protocol error: the client has two open requests with the id " +
+                                  std::to_string(call->id())});
     return;
   }
   hand_over(*std::move(call), frame->size());

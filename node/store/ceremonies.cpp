@@ -49,7 +49,8 @@ Result<CeremonyRow> read(const sql::Query& row) {
   ceremony.root = row.text(2);
   ceremony.not_after = row.number(3);
   const std::int64_t state = row.integer(4);
-  if (state < 1 || state > 5) return fail(Code::io, "a stored ceremony has an unknown state");
+  if (state < 1 || state > 5)
+    return fail(Code::io, "the node's database is damaged: a stored ceremony has an unknown state");
   ceremony.state = static_cast<CeremonyState>(state);
   QUORATE_TRY(ceremony.hello, decode_one(row.view(5)));
   ceremony.receive_keys = row.blob(6);
@@ -68,14 +69,15 @@ Result<CeremonyRow> read(const sql::Query& row) {
       (ceremony.state == CeremonyState::confirmed || ceremony.state == CeremonyState::aborted) &&
       !ceremony.answer;
   if (lacks_deal || lacks_answer) {
-    return fail(Code::io, "a ceremony in the node's database lacks what its state needs");
+    return fail(Code::io,
+                "the node's database is damaged: a stored ceremony lacks its deal or its response");
   }
   return ceremony;
 }
 
 Result<HandOverRow> read_handover(const sql::Query& row) {
   if (row.integer(5) < 0 || row.integer(5) > static_cast<int>(HandOverRow::State::done))
-    return fail(Code::io, "a stored hand-over is damaged");
+    return fail(Code::io, "a stored hand-over is damaged in the node's database");
   return sql::row_of<HandOverRow, Hash, Hash, std::uint64_t, Bytes, std::uint64_t,
                      HandOverRow::State>(row);
 }

@@ -90,7 +90,9 @@ class ByIndex {
   }
   Result<Value*> at(std::int64_t index) const {
     if (index < 1 || index > std::ssize(values_))
-      return fail(Code::io, "the database returned a key that was not queried");
+      return fail(
+          Code::io,
+          "internal error: the database returned a key that was not queried; please report this");
     return values_[static_cast<std::size_t>(index - 1)];
   }
 

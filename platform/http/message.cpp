@@ -109,7 +109,8 @@ Result<std::string> percent_decode(std::string_view text) {
     }
     const int high = at + 2 < text.size() ? hex_value(text[at + 1]) : -1;
     const int low = at + 2 < text.size() ? hex_value(text[at + 2]) : -1;
-    if (high < 0 || low < 0) return fail(Code::malformed, "a % without two hex digits");
+    if (high < 0 || low < 0)
+      return fail(Code::malformed, "invalid percent-encoding: a % without two hex digits");
     out += static_cast<char>(high * 16 + low);
     at += 2;
   }

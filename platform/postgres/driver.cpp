@@ -11,7 +11,9 @@ constexpr std::size_t most_pending_bytes = std::size_t{2} << 20;
 constexpr std::uint64_t silence_in_snapshot_ms = 3'600'000;
 
 Unexpected<Error> only_a_snapshot() {
-  return fail(Code::io, "this connection reads a snapshot of the database, and can't write");
+  return fail(Code::io,
+              "internal error: this connection reads a snapshot of the database, and can't write; "
+              "please report this");
 }
 
 }  // namespace
@@ -179,13 +181,17 @@ Status Driver::check_no_warning() const {
 Status Driver::begin_transaction() {
   QUORATE_CHECK(check_usable());
   if (is_snapshot_) return only_a_snapshot();
-  if (is_in_transaction()) return fail(Code::io, "a transaction is open already");
+  if (is_in_transaction())
+    return fail(Code::io,
+                "internal error: a transaction is open already on this PostgreSQL connection; "
+                "please report this");
   pending_.add_last(Command("BEGIN"));
   return Done{};
 }
 
 Status Driver::commit_transaction() {
-  if (!is_in_transaction()) return fail(Code::io, "no transaction is open");
+  if (!is_in_transaction())
+    return fail(Code::io, "can't commit to PostgreSQL: no transaction is open");
   const auto commit = [&]() -> Status {
     QUORATE_CHECK(check_usable());
     pending_.add_last(Command("COMMIT"));

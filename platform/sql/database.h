@@ -36,7 +36,8 @@ inline std::int64_t as_time(std::uint64_t value) {
 // A column that has a fixed size, or was written by nobody of us.
 template <std::size_t n>
 Result<ByteArray<n>> exactly(ByteView bytes) {
-  if (bytes.size() != n) return fail(Code::io, "a row of the node's database has a wrong size");
+  if (bytes.size() != n)
+    return fail(Code::io, "a row of the node's database has a wrong size: the database is damaged");
   ByteArray<n> out;
   std::ranges::copy(bytes, out.begin());
   return out;

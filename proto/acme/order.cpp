@@ -83,13 +83,16 @@ Result<Order> decode_order(ByteView bytes) {
   QUORATE_TRY(const ByteView terms, in.blob(terms_limit, "the terms"));
   QUORATE_TRY(out.terms, decode_terms(terms));
   QUORATE_TRY(const std::uint16_t count, in.count(stamps_limit, "the stamps"));
-  if (count == 0) return fail(Code::malformed, "an order needs at least one stamp");
+  if (count == 0)
+    return fail(Code::malformed, "malformed ACME order: an order needs at least one stamp");
   for (std::uint16_t i = 0; i < count; ++i) {
     Stamp stamp{};
     QUORATE_TRY(stamp.node, in.array<32>("a stamp's node"));
     QUORATE_TRY(stamp.signature, in.array<64>("a stamp"));
     if (i > 0 && stamp.node <= out.stamps.back().node)
-      return fail(Code::malformed, "the stamps must be sorted by node key, without duplicates");
+      return fail(
+          Code::malformed,
+          "malformed ACME order: the stamps must be sorted by node key, without duplicates");
     out.stamps.push_back(stamp);
   }
   QUORATE_CHECK(in.finish("the order"));
@@ -177,7 +180,8 @@ Status check_form(const OrderParams& params) {
 }
 
 Result<OrderParams> decode_terms(ByteView bytes) {
-  if (bytes.size() > terms_limit) return fail(Code::too_large, "the terms have more than 13 KiB");
+  if (bytes.size() > terms_limit)
+    return fail(Code::too_large, "malformed ACME order: the terms have more than 13 KiB");
   encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version of the terms"));
   if (version != 1 && version != 2)

@@ -96,7 +96,9 @@ Result<RevocationRequest> decode_revocation(ByteView bytes) {
   std::vector<KeyChange> changes;
   if (version == 2) {
     QUORATE_TRY(const std::uint16_t count, in.count(key_changes_limit, "the changes of key"));
-    if (count == 0) return fail(Code::malformed, "version 2 needs at least one key change");
+    if (count == 0)
+      return fail(Code::malformed,
+                  "malformed ACME revocation request: version 2 needs at least one key change");
     while (changes.size() < count) {
       QUORATE_TRY(const ByteView old, in.blob(jwk_limit, "an old JWK"));
       QUORATE_TRY(const ByteView change, in.blob(key_change_limit, "a change of key"));

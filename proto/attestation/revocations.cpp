@@ -20,7 +20,8 @@ Result<Revocations> Revocations::of(const std::vector<RevocationContents>& lists
   out.list_ = lists.front().list;
   for (const RevocationContents& list : lists) {
     if (list.list != out.list_) {
-      return fail(Code::malformed, "a list named " + list.list + " among those of " + out.list_);
+      return fail(Code::malformed, "the revocation lists do not belong together: a list named " +
+                                       list.list + " among those of " + out.list_);
     }
     // Of two lists of one number the earlier `issued`: a twin that is made later must not let the
     // number before count for longer.
@@ -70,7 +71,8 @@ Result<StoredLists::Taken> StoredLists::take(const Envelope& envelope) {
   QUORATE_TRY(statement::RevocationContents list, statement::parse_revocation(envelope.payload));
   QUORATE_CHECK(statement::check_times(list));
   if (!list_.empty() && list.list != list_) {
-    return fail(Code::field_not_allowed, "list: this root's list is called " + list_);
+    return fail(Code::field_not_allowed,
+                "wrong name in the revocation list: this root's list is called " + list_);
   }
   if (list.number < number_) return Taken::older;
   if (list.number > number_) overtake();
@@ -78,7 +80,8 @@ Result<StoredLists::Taken> StoredLists::take(const Envelope& envelope) {
       newest_, [&](const Envelope& known) { return known.payload == envelope.payload; });
   if (is_known) return Taken::known;
   if (newest_.size() >= of_one_number_limit) {
-    return fail(Code::field_not_allowed, "number: too many lists have the same number");
+    return fail(Code::field_not_allowed,
+                "unusable revocation list number: too many lists have the same number");
   }
   list_ = list.list;
   number_ = list.number;

@@ -229,7 +229,8 @@ Result<WrongPartial> decode_blame(ByteView bytes) {
   }
   QUORATE_TRY(const std::uint8_t has_certificate, in.u8("certificate"));
   if (has_certificate > 1) {
-    return fail(Code::malformed, "signed transcript: expected 0 or 1 in front of it");
+    return fail(Code::malformed,
+                "malformed blame file: expected 0 or 1 as the flag for its signed transcript");
   }
   std::optional<ceremony::SignedTranscript> transcript;
   if (has_certificate == 1) {

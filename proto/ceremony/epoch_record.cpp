@@ -29,7 +29,8 @@ Status read_members(encoding::Reader& reader, EpochRecord& record) {
     const bool ascending =
         record.members.members.empty() || record.members.members.back().index < index;
     if (!ascending || !identities.insert(identity).second) {
-      return fail(Code::malformed, "the record's members are not ascending and unique");
+      return fail(Code::malformed,
+                  "malformed epoch record: the record's members are not ascending and unique");
     }
     record.members.members.push_back({index, identity});
   }
@@ -45,7 +46,8 @@ Result<dkg::Commitments> read_commitments(encoding::Reader& reader, const Member
     commitments.push_back(commitment);
   }
   if (commitments.size() != members.threshold && !QUORATE_PLANTED(unchecked_threshold)) {
-    return fail(Code::malformed, "a record must have exactly t commitments");
+    return fail(Code::malformed,
+                "malformed epoch record: a record must have exactly t commitments");
   }
   return commitments;
 }
@@ -55,7 +57,8 @@ constexpr std::size_t largest_modulus = 512;  // bytes
 Result<Bytes> read_number(encoding::Reader& reader, std::string_view field) {
   QUORATE_TRY(const ByteView number, reader.blob(largest_modulus, field));
   if (number.empty() || number.front() == 0)
-    return fail(Code::malformed, std::string(field) + " is zero, or has a leading zero");
+    return fail(Code::malformed,
+                std::string(field) + " of the RSA key is zero, or has a leading zero");
   return Bytes(number.begin(), number.end());
 }
 
@@ -185,7 +188,7 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
   QUORATE_TRY(const std::uint8_t algorithm, reader.u8("algorithm"));
   const bool is_rsa = Algorithm{algorithm} == Algorithm::rsa && version > 1;
   if (Algorithm{algorithm} != Algorithm::ed25519 && !is_rsa)
-    return fail(Code::malformed, "a root of an unknown algorithm");
+    return fail(Code::malformed, "the epoch record describes a root of an unknown algorithm");
   QUORATE_TRY(record.members.epoch, reader.u64("epoch"));
   QUORATE_TRY(record.members.threshold, reader.u16("threshold"));
   QUORATE_CHECK(read_members(reader, record));
@@ -199,12 +202,14 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
   // Callers rely on it: a root of any other purpose than these and x509-ca has an Ed25519 key.
   if (version == 3 && (!is_rsa || !statement::allows_rsa_without_constraints(record.purpose)))
     return fail(Code::malformed,
-                "a record of version 3 must be of an RSA root for OpenPGP or cosign");
+                "malformed epoch record: a record of version 3 must be of an RSA root for OpenPGP "
+                "or cosign");
   if (version == 2) {
     QUORATE_TRY(const ByteView terms, reader.blob(largest_terms, "terms"));
     if (record.purpose != x509::root_purpose || !x509::decode_terms(terms))
       return fail(Code::malformed,
-                  "a record of version 2 must have the purpose x509-ca and valid X.509 options");
+                  "malformed epoch record: a record of version 2 must have the purpose x509-ca and "
+                  "valid X.509 options");
     append(record.terms, terms);
   }
   QUORATE_TRY(record.transcript, reader.array<32>("transcript"));
@@ -259,7 +264,8 @@ void write_rsa_key(encoding::Writer& writer, const RsaKey& key) {
 Result<RsaKey> read_rsa_key(encoding::Reader& reader, const MemberSet& members) {
   QUORATE_TRY(const std::uint8_t origin, reader.u8("origin"));
   if (origin != 1 && origin != 2)
-    return fail(Code::malformed, "an RSA key must be dealt or imported");
+    return fail(Code::malformed,
+                "malformed description of an RSA root: an RSA key must be dealt or imported");
   rsa::Sharing sharing;
   sharing.threshold = members.threshold;
   QUORATE_TRY(sharing.modulus, read_number(reader, "the modulus"));
@@ -270,7 +276,8 @@ Result<RsaKey> read_rsa_key(encoding::Reader& reader, const MemberSet& members) 
   QUORATE_TRY(const std::uint16_t count, reader.count(rsa::max_members, "verification keys"));
   if (count != members.members.size() || !check_rsa_members(members)) {
     return fail(Code::malformed,
-                "an RSA root needs one verification key for each of members 1 to n");
+                "malformed description of an RSA root: an RSA root needs one verification key for "
+                "each of members 1 to n");
   }
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(sharing.verification_keys.emplace_back(),

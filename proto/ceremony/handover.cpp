@@ -37,8 +37,9 @@ Result<HandoverNote> decode_note(ByteView body) {
   QUORATE_TRY(note.root_id, in.array<32>("the root id"));
   QUORATE_TRY(note.transcript, in.array<32>("the transcript"));
   QUORATE_TRY(note.giver, in.array<32>("the sender"));
-  QUORATE_TRY(const std::uint8_t is_done, in.u8("is done"));
-  if (is_done > 1) return fail(Code::malformed, "`is done` is 0 or 1");
+  QUORATE_TRY(const std::uint8_t is_done, in.u8("the completion flag"));
+  if (is_done > 1)
+    return fail(Code::malformed, "the hand-over note's completion flag is not 0 or 1");
   note.is_done = is_done == 1;
   QUORATE_TRY(const auto keys, read_ascending(in, max_list_roots, "revocation roots"));
   for (const Bytes& blob : keys) {

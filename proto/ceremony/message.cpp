@@ -52,7 +52,8 @@ Result<Hello> decode_hello(const Proposal& proposal, ByteView body) {
   Hello hello{ceremony, sender, {}};
   for (std::size_t i = 0; i < proposal.dealers().members.size(); ++i) {
     QUORATE_TRY(const dkg::ReceivePublicKey key, reader.array<32>("receive key"));
-    if (!dkg::is_usable(key)) return fail(Code::malformed, "a receive key of low order");
+    if (!dkg::is_usable(key))
+      return fail(Code::malformed, "the ceremony's hello message has a receive key of low order");
     hello.receive_keys.push_back(key);
   }
   if (proposal.has_rsa_dealer()) {
@@ -76,7 +77,8 @@ Result<Abort> decode_abort(ByteView body) {
   QUORATE_TRY(const Identifier sender, read_identifier(reader, "sender"));
   QUORATE_TRY(const std::uint8_t reason, reader.u8("reason"));
   QUORATE_CHECK(reader.finish("the abort"));
-  if (reason < 1 || reason > 7) return fail(Code::malformed, "unknown abort reason");
+  if (reason < 1 || reason > 7)
+    return fail(Code::malformed, "malformed ceremony message: unknown abort reason");
   return Abort{ceremony, sender, static_cast<AbortReason>(reason)};
 }
 

@@ -86,16 +86,19 @@ Status read_constraints_and_rsa(encoding::Reader& reader, Proposal& proposal) {
     if (key.origin != origin_of(proposal) ||
         8 * key.sharing.modulus.size() != proposal.modulus_bits)
       return fail(Code::malformed,
-                  "the base's key is of another size or origin than the proposal says");
+                  "malformed ceremony proposal: the base's key is of another size or origin than "
+                  "the proposal says");
     proposal.base_sharing = std::move(key.sharing);
   }
   if (!proposal.has_rsa_dealer()) {
     if (dealer == ByteArray<32>{} && proposal.imported_rsa_id == ByteArray<32>{}) return Done{};
     return fail(Code::malformed,
-                "only the deal or import of an RSA key names a dealer and a root id");
+                "malformed ceremony proposal: only the deal or import of an RSA key names a dealer "
+                "and a root id");
   }
   if (proposal.base != MemberSet{})
-    return fail(Code::malformed, "the deal or import of an RSA key must have no base");
+    return fail(Code::malformed,
+                "malformed ceremony proposal: the deal or import of an RSA key must have no base");
   QUORATE_TRY(const Identifier index, Identifier::make(holder_index));
   QUORATE_TRY(const Point identity, parse_known_point_vartime(dealer));
   proposal.base = {0, 1, {{index, identity}}};
@@ -118,7 +121,8 @@ Status check_quorum(const MemberSet& member_set) {
 Status check_no_base(const Proposal& proposal) {
   if (proposal.base != MemberSet{} || !proposal.base_commitments.empty() ||
       proposal.base_transcript != encoding::Hash{} || proposal.follows_import) {
-    return fail(Code::limits, "a proposal to create a root must have no base");
+    return fail(Code::limits,
+                "invalid ceremony proposal: a proposal to create a root must have no base");
   }
   return Done{};
 }
@@ -130,7 +134,8 @@ Status check_quorum_of_one(const Proposal& proposal) {
       proposal.base_commitments != std::vector{base.members.front().identity} ||
       proposal.base_transcript != encoding::Hash{} || proposal.follows_import) {
     return fail(Code::limits,
-                "the base of an import must be the key alone, as member 65535 of epoch 0");
+                "invalid ceremony proposal: the base of an import must be the key alone, as member "
+                "65535 of epoch 0");
   }
   if (proposal.target.find(base.members.front().identity) != nullptr) {
     return fail(Code::limits, "the key that is imported is the identity key of a member");
@@ -147,9 +152,9 @@ Status check_rsa_dealer(const Proposal& proposal) {
   if (!proposal.base_commitments.empty() || proposal.base_transcript != encoding::Hash{} ||
       proposal.follows_import ||
       proposal.makes_key() != (proposal.imported_rsa_id == ByteArray<32>{})) {
-    return fail(
-        Code::limits,
-        "the proposal of an RSA root must have no base, and may name a key only to import it");
+    return fail(Code::limits,
+                "invalid ceremony proposal: the proposal of an RSA root must have no base, and may "
+                "name a key only to import it");
   }
   if (proposal.target.find(proposal.base.members.front().identity) != nullptr) {
     return fail(Code::limits, "the dealer's key is the identity key of a member");
@@ -166,14 +171,16 @@ Status check_base(const Proposal& proposal) {
   if (proposal.kind == Kind::create) return check_no_base(proposal);
   if (proposal.kind != Kind::refresh &&
       proposal.target.members.back().index.number() == holder_index) {
-    return fail(Code::limits, "the index 65535 is reserved for the key's holder in an import");
+    return fail(
+        Code::limits,
+        "invalid ceremony proposal: the index 65535 is reserved for the key's holder in an import");
   }
   if (proposal.kind == Kind::import) return check_quorum_of_one(proposal);
   const MemberSet& base = proposal.base;
   QUORATE_CHECK(check_quorum(base));
   if (base.epoch == 0 ||
       proposal.base_commitments.size() != (proposal.is_rsa() ? 0U : base.threshold)) {
-    return fail(Code::limits, "the base is not the record of an epoch");
+    return fail(Code::limits, "invalid ceremony proposal: the base is not the record of an epoch");
   }
   if (proposal.kind == Kind::refresh &&
       (base.threshold != proposal.target.threshold || base.members != proposal.target.members)) {
@@ -199,11 +206,13 @@ Status check_constraints(const Proposal& proposal) {
 Status check_epoch(const Proposal& proposal) {
   const std::uint64_t base = proposal.base.epoch;
   const std::uint64_t epoch = proposal.target.epoch;
-  if (base > 0 && epoch <= base) return fail(Code::epoch_used, "the epoch is not above the base's");
+  if (base > 0 && epoch <= base)
+    return fail(Code::epoch_used, "invalid ceremony proposal: the epoch is not above the base's");
   const bool follows_closely =
       base > 0 && base >= proposal.not_before && epoch - base <= max_epoch_step;
   if (epoch == 0 || (epoch > proposal.not_before && !follows_closely)) {
-    return fail(Code::limits, "the epoch must be at least 1 and not above not_before");
+    return fail(Code::limits,
+                "invalid ceremony proposal: the epoch must be at least 1 and not above not_before");
   }
   return Done{};
 }
@@ -276,10 +285,13 @@ Result<Proposal> decode_proposal(ByteView bytes) {
   if (version > 1) QUORATE_CHECK(read_constraints_and_rsa(reader, proposal));
   if (version != proposal.version())
     return fail(Code::malformed,
-                "version 2 needs X.509 options, and version 3 an RSA key without them");
+                "malformed ceremony proposal: version 2 needs X.509 options, and version 3 an RSA "
+                "key without them");
   if (Algorithm{algorithm} != proposal.algorithm() ||
       (proposal.kind == Kind::deal && !proposal.is_rsa())) {
-    return fail(Code::malformed, "the algorithm is unknown, or does not go with the proposal");
+    return fail(
+        Code::malformed,
+        "malformed ceremony proposal: the algorithm is unknown, or does not go with the proposal");
   }
   QUORATE_CHECK(reader.finish("the proposal"));
   return proposal;
@@ -329,7 +341,8 @@ std::uint8_t Proposal::kind_byte() const {
 
 Status check(const Proposal& proposal) {
   if (proposal.lost != 0 || !proposal.helpers.empty()) {
-    return fail(Code::limits, "a proposal must have no lost index and no helpers");
+    return fail(Code::limits,
+                "invalid ceremony proposal: a proposal must have no lost index and no helpers");
   }
   QUORATE_CHECK(check_quorum(proposal.target));
   QUORATE_CHECK(check_base(proposal));

@@ -32,7 +32,8 @@ Result<Retirement> decode_retirement(ByteView bytes) {
   QUORATE_TRY(const std::uint64_t from, reader.u64("from"));
   QUORATE_TRY(const std::uint64_t until, reader.u64("until"));
   QUORATE_CHECK(reader.finish("the retirement"));
-  if (action < 1 || action > 3) return fail(Code::malformed, "unknown retirement action");
+  if (action < 1 || action > 3)
+    return fail(Code::malformed, "malformed retirement or drill: unknown retirement action");
   const Retirement retirement{static_cast<Retirement::What>(action), root_id, from, until};
   if (until <= from || until >= year_10000) {
     return fail(Code::outside_window,

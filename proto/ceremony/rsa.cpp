@@ -50,7 +50,8 @@ Result<RsaBody> decode_rsa_body(ByteView bytes) {
   QUORATE_TRY(const ByteView response, in.blob(response_limit, "z"));
   QUORATE_CHECK(in.finish("the proof"));
   if (!response.empty() && response.front() == 0)
-    return fail(Code::malformed, "z has a leading zero");
+    return fail(Code::malformed,
+                "malformed proof of an RSA partial signature: z has a leading zero");
   body.proof = {challenge, Bytes(response.begin(), response.end())};
   return body;
 }
@@ -76,7 +77,7 @@ Result<RsaDeal> read_whole_key_deal(encoding::Reader& reader, const Proposal& pr
                          proposal.target.members.size()};
   QUORATE_TRY(const ByteView modulus, reader.raw(shape.modulus_bits / 8, "modulus"));
   if (rsa::Integer(modulus).bits() != shape.modulus_bits)
-    return fail(Code::malformed, "the modulus is shorter than proposed");
+    return fail(Code::malformed, "invalid RSA deal: the modulus is shorter than proposed");
   QUORATE_TRY(const ByteView base, reader.raw(modulus.size(), "base"));
   QUORATE_TRY(const auto keys,
               read_equally_long(reader, shape.members, modulus.size(), "verification key"));

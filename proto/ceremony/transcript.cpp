@@ -29,10 +29,10 @@ std::string name_of(const Member& member) {
 Checked<Done> check_signatures(const MemberSet& members, std::string_view label,
                                const std::vector<Signed>& messages) {
   if (messages.size() != members.members.size()) {
-    return fault(Code::wrong_participants, "a " + std::string(label) + " of each of the " +
-                                               std::to_string(members.members.size()) +
-                                               " members is needed, " +
-                                               std::to_string(messages.size()) + " came");
+    return fault(Code::wrong_participants,
+                 "wrong number of ceremony messages: a " + std::string(label) + " of each of the " +
+                     std::to_string(members.members.size()) + " members is needed, " +
+                     std::to_string(messages.size()) + " came");
   }
   for (std::size_t i = 0; i < messages.size(); ++i) {
     const Member& member = members.members[i];
@@ -64,7 +64,8 @@ Checked<std::vector<Member>> dealers_of(const Proposal& proposal,
     return all.members;
   }
   if (messages.size() < all.threshold) {
-    return fault(Code::wrong_participants, "the deals of " + std::to_string(all.threshold) +
+    return fault(Code::wrong_participants, "wrong number of ceremony messages: the deals of " +
+                                               std::to_string(all.threshold) +
                                                " members are needed, " +
                                                std::to_string(messages.size()) + " came");
   }
@@ -72,9 +73,11 @@ Checked<std::vector<Member>> dealers_of(const Proposal& proposal,
   for (const Signed& message : messages) {
     const Member* dealer = signer_of_deal(proposal, message);
     if (dealer == nullptr)
-      return fault(Code::signature_invalid, "a deal is not signed by any dealer");
+      return fault(Code::signature_invalid,
+                   "invalid ceremony messages: a deal is not signed by any dealer");
     if (!dealers.empty() && dealers.back().index >= dealer->index) {
-      return fault(Code::wrong_participants, "the deals are not strictly ascending");
+      return fault(Code::wrong_participants,
+                   "invalid ceremony messages: the deals are not strictly ascending");
     }
     dealers.push_back(*dealer);
   }

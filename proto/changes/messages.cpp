@@ -38,7 +38,8 @@ Result<Pack> decode_pack(ByteView bytes) {
   Pack pack{};
   QUORATE_TRY(pack.root, in.array<32>("the root id"));
   QUORATE_TRY(const std::uint16_t count, in.count(UINT16_MAX, "changes"));
-  if (count == 0) return fail(Code::malformed, "a pack needs at least one change");
+  if (count == 0)
+    return fail(Code::malformed, "malformed pack of changes: a pack needs at least one change");
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const ByteView payload, in.blob(max_payload_size, "a change"));
     QUORATE_TRY(const ed25519::Signature signature, in.array<64>("a signature"));
@@ -62,7 +63,8 @@ Result<BucketHashes> decode_bucket_hashes(ByteView bytes) {
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const std::uint8_t bucket, in.u8("a bucket"));
     if (i > 0 && bucket <= hashes.rbegin()->first)
-      return fail(Code::malformed, "buckets must be sorted, without duplicates");
+      return fail(Code::malformed,
+                  "malformed summary of changes: buckets must be sorted, without duplicates");
     QUORATE_TRY(hashes[bucket], in.array<32>("a bucket's hash"));
   }
   QUORATE_CHECK(in.finish("the buckets"));
@@ -130,14 +132,16 @@ wire::TrustDocumentQuery encode(const Query& query) {
 
 Result<Query> decode_query(const wire::TrustDocumentQuery& message) {
   if (message.number > static_cast<std::uint64_t>(Query::Type::in_force))
-    return fail(Code::malformed, "a query about changes must have a type from 0 to 3");
+    return fail(Code::malformed,
+                "malformed request: a query about changes must have a type from 0 to 3");
   encoding::Reader in(message.root);
   Query query{.type = static_cast<Query::Type>(message.number), .root = {}, .page = message.place};
   QUORATE_TRY(query.root, in.array<32>("the root id"));
   if (query.type == Query::Type::buckets) {
     QUORATE_TRY(const ByteView buckets, in.raw(in.left(), "the buckets"));
     if (std::ranges::adjacent_find(buckets, std::greater_equal{}) != buckets.end())
-      return fail(Code::malformed, "buckets must be sorted, without duplicates");
+      return fail(Code::malformed,
+                  "malformed query about changes: buckets must be sorted, without duplicates");
     query.buckets = {buckets.begin(), buckets.end()};
   } else if (query.type == Query::Type::in_force) {
     QUORATE_TRY(query.id, in.array<32>("the change's id"));

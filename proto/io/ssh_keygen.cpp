@@ -165,7 +165,9 @@ SshKeygen::~SshKeygen() {
 }
 
 Result<ssh::Sshsig> SshKeygen::wait() {
-  if (child_ < 0) return fail(Code::internal, "the tool was waited for already");
+  if (child_ < 0)
+    return fail(Code::internal,
+                "internal error: the tool was waited for already; please report this");
   ::fcntl(out_.number(), F_SETFL, 0);  // an event loop leaves it non-blocking
   const Result<std::string> armour = read_all(out_, to_sign_.tool, output_limit);
   out_.close_now();

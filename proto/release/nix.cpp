@@ -76,7 +76,8 @@ Status check_form(const PathInfo& info) {
   for (const std::string& reference : info.references) {
     QUORATE_CHECK(check_path(reference));
     if (reference <= before)
-      return fail(Code::malformed, "references must be sorted, without duplicates");
+      return fail(Code::malformed,
+                  "a Nix store path's references must be sorted, without duplicates");
     before = reference;
   }
   return Done{};
@@ -111,7 +112,9 @@ std::string named_text(std::string_view name, ByteView bytes) {
 
 Result<Named> parse_named(std::string_view text) {
   const auto halves = split(text, ':');
-  if (halves.size() != 2) return fail(Code::malformed, "expected a name, a colon and base64");
+  if (halves.size() != 2)
+    return fail(Code::malformed,
+                "malformed Nix key or signature: expected a name, a colon and base64");
   QUORATE_CHECK(check_key_name(halves[0]));
   QUORATE_TRY(Bytes bytes, ssh::from_base64(halves[1]));
   return Named{std::string(halves[0]), std::move(bytes)};

@@ -93,7 +93,8 @@ Status read_value(encoding::Reader& in, std::uint8_t algorithm, Bytes& value) {
   }
   while (algorithm == eddsa_suite.algorithm && value.size() < sizeof(ed25519::Signature)) {
     QUORATE_TRY(const ByteView half, read_mpi(in));
-    if (half.size() > 32) return fail(Code::malformed, "a number is too long for Ed25519");
+    if (half.size() > 32)
+      return fail(Code::malformed, "malformed OpenPGP signature: a number is too long for Ed25519");
     append(value, with_leading_zeros(half, 32));
   }
   return Done{};
@@ -106,7 +107,8 @@ Result<std::vector<std::pair<std::uint8_t, ByteView>>> parse_subpackets(ByteView
   while (in.left() > 0) {
     QUORATE_TRY(const std::size_t size, new_length(in));
     QUORATE_TRY(const ByteView subpacket, in.raw(size, "a subpacket"));
-    if (subpacket.empty()) return fail(Code::malformed, "a subpacket has no type");
+    if (subpacket.empty())
+      return fail(Code::malformed, "malformed OpenPGP signature: a subpacket has no type");
     all.emplace_back(subpacket[0] & 0x7f, subpacket.subspan(1));
   }
   return all;

@@ -47,12 +47,14 @@ bool SelfSignature::is_plain() const {
 
 Status check_form(const SelfSignature& self) {
   if (self.is_primary && self.user_id.empty())
-    return fail(Code::malformed, "only a user id can be primary");
+    return fail(Code::malformed, "invalid OpenPGP self-signature: only a user id can be primary");
   if (self.revoked > Revoked::retired)
-    return fail(Code::malformed, "there is no such reason for a revocation");
+    return fail(Code::malformed,
+                "invalid OpenPGP self-signature: there is no such reason for a revocation");
   if (self.revoked != Revoked::no) {
     if (self.expires == 0 && self.user_id.empty()) return Done{};
-    return fail(Code::malformed, "a revocation must have no expiry and no user id");
+    return fail(Code::malformed,
+                "invalid OpenPGP self-signature: a revocation must have no expiry and no user id");
   }
   if (self.user_id.size() <= user_id_limit) return Done{};
   return fail(Code::malformed, "a user id may have at most 2,048 bytes");

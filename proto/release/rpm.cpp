@@ -62,8 +62,8 @@ Result<RpmEntries> read_entries(encoding::Reader& in, std::uint32_t region) {
     QUORATE_TRY(const std::uint32_t values, index.u32("a count"));
     const bool is_next = entries.empty() ? tag == region : tag > entries.rbegin()->first;
     if (!is_next || offset > size)
-      return fail(Code::malformed,
-                  "the header's tag " + std::to_string(tag) + " is out of order or of bounds");
+      return fail(Code::malformed, "malformed rpm package: the header's tag " +
+                                       std::to_string(tag) + " is out of order or of bounds");
     entries.emplace(tag, RpmEntry{type, values, data.subspan(offset)});
   }
   return entries;

@@ -123,14 +123,17 @@ Result<CertificateType> read_type(Reader& reader) {
   switch (type) {
     case 1: return CertificateType::user;
     case 2: return CertificateType::host;
-    default: return fail(Code::malformed, "the certificate's type is neither 1 nor 2");
+    default:
+      return fail(Code::malformed,
+                  "malformed SSH certificate: the certificate's type is neither 1 nor 2");
   }
 }
 
 Result<ByteArray<32>> read_nonce(Reader& reader) {
   ByteArray<32> nonce;
   QUORATE_TRY(const ByteView bytes, reader.string(certificate_limit, "the nonce"));
-  if (bytes.size() != nonce.size()) return fail(Code::malformed, "the nonce must have 32 bytes");
+  if (bytes.size() != nonce.size())
+    return fail(Code::malformed, "unsupported SSH certificate: the nonce must have 32 bytes");
   std::copy(bytes.begin(), bytes.end(), nonce.begin());
   return nonce;
 }
@@ -168,7 +171,8 @@ Result<ParsedCertificate> read(Reader& reader) {
   QUORATE_TRY(const ByteView extensions, reader.string(certificate_limit, "the extensions"));
   QUORATE_TRY(fields.extensions, read_extensions(extensions));
   QUORATE_TRY(const ByteView reserved, reader.string(certificate_limit, "the reserved field"));
-  if (!reserved.empty()) return fail(Code::malformed, "the reserved field is not empty");
+  if (!reserved.empty())
+    return fail(Code::malformed, "unsupported SSH certificate: the reserved field is not empty");
   QUORATE_TRY(PublicKey ca, read_ca(reader));
   return ParsedCertificate{std::move(fields), nonce, serial, std::move(ca), {}, false};
 }

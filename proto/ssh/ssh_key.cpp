@@ -40,7 +40,7 @@ constexpr Curve p521{"nistp521", NID_secp521r1, 66};
 Result<ByteView> read_ed25519_point(Reader& reader) {
   QUORATE_TRY(const ByteView point, reader.string(no_limit, "the Ed25519 point"));
   if (point.size() != crypto_sign_PUBLICKEYBYTES) {
-    return fail(Code::malformed, "an Ed25519 point must have 32 bytes");
+    return fail(Code::malformed, "malformed public key: an Ed25519 point must have 32 bytes");
   }
   return point;
 }
@@ -48,11 +48,12 @@ Result<ByteView> read_ed25519_point(Reader& reader) {
 Result<ByteView> read_ecdsa_point(Reader& reader, const Curve& curve) {
   QUORATE_TRY(const ByteView named, reader.string(no_limit, "the curve's name"));
   if (text_of(named) != curve.name)
-    return fail(Code::malformed, "the curve does not match the key type");
+    return fail(Code::malformed, "malformed public key: the curve does not match the key type");
   QUORATE_TRY(const ByteView point, reader.string(no_limit, "the ECDSA point"));
   if (point.size() != 1 + 2 * curve.coordinate || point.front() != 0x04) {
-    return fail(Code::malformed, "an ECDSA point must be 04 and two coordinates of " +
-                                     std::to_string(curve.coordinate) + " bytes");
+    return fail(Code::malformed,
+                "malformed public key: an ECDSA point must be 04 and two coordinates of " +
+                    std::to_string(curve.coordinate) + " bytes");
   }
   return point;
 }

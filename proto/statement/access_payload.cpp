@@ -35,7 +35,8 @@ Status read_confirmation(JsonFields& fields, AccessPayload& out) {
   if (is_ssh) {
     QUORATE_CHECK(parse_fingerprint(out.cnf));
   } else if (!is_thumbprint(out.cnf)) {
-    return fail(Code::malformed, "cnf must be the base64url of a SHA-256 hash");
+    return fail(Code::malformed,
+                "malformed access statement: cnf must be the base64url of a SHA-256 hash");
   }
   return Done{};
 }
@@ -108,19 +109,23 @@ struct AccessFormat final : PayloadFormat<Access, payload_limit> {
   Status check_fields(const Statement& statement, const RootKey& /*root*/) const override {
     QUORATE_TRY(const AccessPayload payload, parse_access(body(statement).payload));
     if (payload.iat != statement.not_before) {
-      return fail(Code::validity_not_allowed, "iat must be the statement's not_before");
+      return fail(Code::validity_not_allowed,
+                  "invalid access statement: iat must be the statement's not_before");
     }
     if (payload.nbf > payload.iat || is_backdated_too_far(payload.nbf, payload.iat)) {
-      return fail(Code::validity_not_allowed, "nbf must be iat, or at most 300 s before it");
+      return fail(Code::validity_not_allowed,
+                  "invalid access statement: nbf must be iat, or at most 300 s before it");
     }
     const std::uint64_t max_lifetime_s = payload.version == 1 ? longest_access_s : max_login_s;
     if (payload.exp <= payload.iat || payload.exp - payload.iat > max_lifetime_s) {
       return fail(Code::validity_not_allowed,
-                  "exp must be after iat, and at most an hour after it, or twelve in version 2");
+                  "invalid access statement: exp must be after iat, and at most an hour after it, "
+                  "or twelve in version 2");
     }
     // `revoke` knows only the request's end.
     if (payload.version == 2 && payload.exp > statement.not_after)
-      return fail(Code::validity_not_allowed, "exp must not be after the statement's not_after");
+      return fail(Code::validity_not_allowed,
+                  "invalid access statement: exp must not be after the statement's not_after");
     // Whoever may choose his name at a provider would have somebody's certificate revoked with him.
     if (payload.sub_id.starts_with(revoked_certificate_prefix)) {
       return fail(Code::field_not_allowed,
@@ -149,7 +154,7 @@ Result<AccessPayload> parse_access(ByteView payload) {
   AccessPayload out;
   QUORATE_TRY(out.version, fields.number("v"));
   if (out.version != 1 && out.version != 2)
-    return fail(Code::malformed, "payload.v must be 1 or 2");
+    return fail(Code::malformed, "malformed access statement: payload.v must be 1 or 2");
   QUORATE_TRY(out.act, read_permissions(fields, "act", out.version));
   QUORATE_TRY(out.aud, read_text_list(fields, "aud", audience_limit));
   QUORATE_CHECK(read_confirmation(fields, out));
@@ -191,10 +196,12 @@ Result<SignedAccess> parse_signed_access(ByteView payload) {
   constexpr std::size_t digits = 64;
   const std::string_view text = text_of(payload);
   const std::size_t at = text.find(begin);
-  if (at == std::string_view::npos) return fail(Code::malformed, "payload.req is missing");
+  if (at == std::string_view::npos)
+    return fail(Code::malformed, "malformed access statement: payload.req is missing");
   const std::string_view hex = text.substr(at + begin.size(), digits);
   if (!text.substr(at + begin.size() + hex.size()).starts_with(end)) {
-    return fail(Code::malformed, "payload.req is not 64 hex digits before payload.res");
+    return fail(Code::malformed,
+                "malformed access statement: payload.req is not 64 hex digits before payload.res");
   }
   const std::size_t rest = at + begin.size() + digits + std::string_view(R"(",)").size();
   Bytes without(payload.begin(), payload.begin() + static_cast<std::ptrdiff_t>(at));
@@ -203,7 +210,9 @@ Result<SignedAccess> parse_signed_access(ByteView payload) {
   QUORATE_TRY(out.req, from_hex_exactly<32>(hex));
   QUORATE_TRY(out.access, parse_access(without));
   if (out.req != encoding::hash("access", without)) {
-    return fail(Code::malformed, "payload.req is not the hash of the payload without it");
+    return fail(
+        Code::malformed,
+        "malformed access statement: payload.req is not the hash of the payload without it");
   }
   return out;
 }

@@ -58,7 +58,8 @@ Status check_names_and_numbers(std::span<const Entry> entries) {
     if (i > 0 && entries[i - 1].name >= entry.name)
       return fail(Code::malformed,
                   "the entries of a change must be sorted by name, without duplicates");
-    if (entry.number == 0) return fail(Code::malformed, "entries are numbered from 1");
+    if (entry.number == 0)
+      return fail(Code::malformed, "malformed change: entries are numbered from 1");
   }
   return Done{};
 }
@@ -75,7 +76,8 @@ Result<Entry> read_entry(encoding::Reader& in) {
     QUORATE_TRY(const ByteView value, in.blob(max_payload_size, "an attribute's value"));
     Attribute attribute{Field{field}, std::string(text_of(value))};
     if (i > 0 && attribute <= *entry.attributes.rbegin())
-      return fail(Code::malformed, "attributes must be sorted, without duplicates");
+      return fail(Code::malformed,
+                  "malformed change: attributes must be sorted, without duplicates");
     entry.attributes.insert(std::move(attribute));
   }
   return entry;

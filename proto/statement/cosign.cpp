@@ -113,7 +113,8 @@ std::string without_padding(std::string_view text) {
 struct CosignFormat final : FormatOf<Cosign> {
   Result<Body> read(Reader& in, Kind /*kind*/) const override {
     QUORATE_TRY(const std::uint8_t form, in.u8("the form"));
-    if (form != 1 && form != 2) return fail(Code::malformed, "the form must be 1 or 2");
+    if (form != 1 && form != 2)
+      return fail(Code::malformed, "malformed cosign request: the form must be 1 or 2");
     QUORATE_TRY(const ByteView payload, in.blob(largest_statement, "the payload"));
     return Cosign{Cosign::Form{form}, owned(payload)};
   }

@@ -14,7 +14,9 @@ struct FileFormat final : FormatOf<File> {
     File out{};
     QUORATE_TRY(out.name_space, in.text(namespace_limit, "the namespace"));
     QUORATE_TRY(const std::uint8_t hash, in.u8("the hash"));
-    if (hash != sha512) return fail(Code::malformed, "a file's hash algorithm must be 1 (SHA-512)");
+    if (hash != sha512)
+      return fail(Code::malformed,
+                  "malformed request: a file's hash algorithm must be 1 (SHA-512)");
     QUORATE_TRY(out.sha512, in.array<64>("the file's hash"));
     QUORATE_TRY(out.size, in.u64("the file's size"));
     QUORATE_TRY(out.label, in.text(label_limit, "the label"));

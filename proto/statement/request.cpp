@@ -74,7 +74,9 @@ Result<Request> decode_request(ByteView request) {
 
   for (std::size_t i = 1; i < out.evidence.size(); ++i) {
     if (!(out.evidence[i - 1] < out.evidence[i])) {
-      return fail(Code::malformed, "evidence must be sorted by type and data, without duplicates");
+      return fail(
+          Code::malformed,
+          "malformed request: evidence must be sorted by type and data, without duplicates");
     }
   }
   for (const Evidence& evidence : out.evidence) QUORATE_CHECK(check_evidence_times(evidence));

@@ -72,7 +72,8 @@ struct RevocationListFormat final : PayloadFormat<RevocationList, largest_statem
   Status check_fields(const Statement& statement, const RootKey& /*root*/) const override {
     QUORATE_TRY(const RevocationContents contents, parse_revocation(body(statement).payload));
     if (contents.issued != statement.not_before) {
-      return fail(Code::field_not_allowed, "issued must be the statement's not_before");
+      return fail(Code::field_not_allowed,
+                  "invalid revocation list: issued must be the statement's not_before");
     }
     return check_times(contents);
   }
@@ -155,12 +156,15 @@ Result<RevocationContents> parse_revocation(ByteView payload) {
   QUORATE_TRY(out.next_update, fields.number("next_update"));
   QUORATE_TRY(out.number, fields.number("number"));
   QUORATE_CHECK(fields.finish());
-  if (out.number == 0) return fail(Code::malformed, "revocation lists are numbered from 1");
+  if (out.number == 0)
+    return fail(Code::malformed,
+                "the list has the number 0, but revocation lists are numbered from 1");
   for (const element entry : entries) {
     QUORATE_TRY(RevocationEntry read, read_entry(entry));
     if (!out.entries.empty() && !ascends(out.entries.back(), read)) {
       return fail(Code::malformed,
-                  "revocation entries must be sorted by type and value, without duplicates");
+                  "malformed revocation list: revocation entries must be sorted by type and value, "
+                  "without duplicates");
     }
     out.entries.push_back(std::move(read));
   }
@@ -170,7 +174,8 @@ Result<RevocationContents> parse_revocation(ByteView payload) {
 Status check_times(const RevocationContents& list) {
   if (list.next_update <= list.issued || list.next_update - list.issued > longest_list_life_s) {
     return fail(Code::field_not_allowed,
-                "next_update must be after issued, and at most seven days after it");
+                "invalid revocation list: next_update must be after issued, and at most seven days "
+                "after it");
   }
   for (const RevocationEntry& entry : list.entries) {
     if (entry.until > list.issued && entry.until - list.issued > longest_entry_life_s) {
@@ -217,15 +222,21 @@ Result<Batch> decode_batch(ByteView bytes) {
   Batch batch{};
   QUORATE_TRY(batch.root_id, in.array<32>("the batch's root"));
   QUORATE_TRY(const std::uint16_t count, in.count(max_per_batch, "a batch"));
-  if (count == 0) return fail(Code::malformed, "a batch needs at least one certificate");
+  if (count == 0)
+    return fail(Code::malformed,
+                "malformed batch of revoked certificates: a batch needs at least one certificate");
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const ByteView read, in.blob(x509::serial_limit, "a serial"));
     QUORATE_TRY(const std::uint64_t until, in.u64("until"));
     const std::optional<PackedSerial> serial = PackedSerial::of(read);
     if (!serial || until == 0 || until > latest_until)
-      return fail(Code::malformed, "a batch has a serial or a time that is out of range");
+      return fail(Code::malformed,
+                  "malformed batch of revoked certificates: a batch has a serial or a time that is "
+                  "out of range");
     if (i > 0 && !(batch.certificates.back().serial < *serial))
-      return fail(Code::malformed, "the serials of a batch must be sorted, without duplicates");
+      return fail(Code::malformed,
+                  "malformed batch of revoked certificates: the serials of a batch must be sorted, "
+                  "without duplicates");
     batch.certificates.push_back({*serial, until});
   }
   QUORATE_CHECK(in.finish("the batch"));

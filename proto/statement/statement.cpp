@@ -107,7 +107,7 @@ std::string_view title(Kind kind) {
 Result<Statement> parse(ByteView statement) {
   QUORATE_TRY(Statement out, read_layout(statement));
   if (out.not_before > last_second || out.not_after > last_second) {
-    return fail(Code::malformed, "the window ends after the year 9999");
+    return fail(Code::malformed, "invalid request: the window ends after the year 9999");
   }
   if (out.not_before >= out.not_after) {
     return fail(Code::malformed,
@@ -119,8 +119,9 @@ Result<Statement> parse(ByteView statement) {
   }
   QUORATE_CHECK(format_of(out).check_form(out));
   if (const std::uint8_t kind = written_kind(out); kind != statement[1])
-    return fail(Code::malformed,
-                "a statement with this body must have the kind " + std::to_string(kind));
+    return fail(
+        Code::malformed,
+        "malformed request: a statement with this body must have the kind " + std::to_string(kind));
   return out;
 }
 

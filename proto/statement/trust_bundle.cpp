@@ -88,7 +88,8 @@ Status read_roots(JsonFields& fields, BundleContents& out) {
   for (const element value : roots) {
     QUORATE_TRY(TrustRoot root, read_root(value));
     if (!out.roots.empty() && !(out.roots.back().name < root.name)) {
-      return fail(Code::malformed, "roots must be sorted by name, without duplicates");
+      return fail(Code::malformed,
+                  "malformed trust bundle: roots must be sorted by name, without duplicates");
     }
     const bool is_new =
         root.key ? keys.insert(root.key->blob()).second : issuers.insert(root.issuer).second;
@@ -174,11 +175,13 @@ Result<BundleContents> parse_bundle(ByteView payload) {
   QUORATE_CHECK(read_rules(fields, out));
   QUORATE_CHECK(read_revocation(fields, out));
   QUORATE_CHECK(fields.finish());
-  if (out.version == 0) return fail(Code::malformed, "bundles are numbered from 1");
+  if (out.version == 0)
+    return fail(Code::malformed, "the trust bundle has version 0, but bundles are numbered from 1");
   if (out.issued >= out.expires)
     return fail(Code::malformed, "the bundle expires before it begins");
   if ((out.version == 1) != (out.prev == Hash{})) {
-    return fail(Code::malformed, "prev must be zeros in version 1, and only there");
+    return fail(Code::malformed,
+                "malformed trust bundle: prev must be zeros in version 1, and only there");
   }
   return out;
 }
@@ -194,7 +197,8 @@ Status check_follows(const BundleContents& next, const BundleContents& before,
   }
   if (next.prev != bundle_hash(before_payload)) {
     return fail(Code::field_not_allowed,
-                "prev: not the hash of version " + std::to_string(before.version));
+                "the trust bundle has a wrong prev: not the hash of version " +
+                    std::to_string(before.version));
   }
   return Done{};
 }

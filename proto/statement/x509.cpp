@@ -33,12 +33,14 @@ Status check_form_in(Kind kind, const T& body) {
   // ten years of ledgers.
   const Kind fitting = kind_for(body);
   if (kind != fitting && kind != plain_kind(kind) && fitting != Kind::x509_long) {
-    return fail(Code::malformed, "this certificate takes a statement of kind " +
-                                     std::to_string(static_cast<int>(fitting)));
+    return fail(Code::malformed,
+                "malformed X.509 request: this certificate takes a statement of kind " +
+                    std::to_string(static_cast<int>(fitting)));
   }
   if (form_in(kind) == x509::Form::wide || form_of(body) == x509::Form::plain) return Done{};
-  return fail(Code::malformed, "this subject or these names take a statement of kind " +
-                                   std::to_string(static_cast<int>(fitting)));
+  return fail(Code::malformed,
+              "malformed X.509 request: this subject or these names take a statement of kind " +
+                  std::to_string(static_cast<int>(fitting)));
 }
 
 // What the three kinds of certificate share.

@@ -14,15 +14,17 @@ namespace {
 
 Result<frost::EncodedCommitment> read_commitment(const v1::Commitment& message) {
   QUORATE_TRY(const frost::Identifier signer, frost::Identifier::make(message.participant()));
-  QUORATE_TRY(const ByteArray<32> hiding,
-              read_array<32>(message.hiding(), "a point must have 32 bytes"));
+  QUORATE_TRY(
+      const ByteArray<32> hiding,
+      read_array<32>(message.hiding(), "malformed signing commitment: a point must have 32 bytes"));
   QUORATE_TRY(const ByteArray<32> binding,
-              read_array<32>(message.binding(), "a point must have 32 bytes"));
+              read_array<32>(message.binding(),
+                             "malformed signing commitment: a point must have 32 bytes"));
   return frost::EncodedCommitment{signer, hiding, binding};
 }
 
 Result<ceremony::Id> ceremony_id(const std::string& bytes) {
-  return read_array<32>(bytes, "a ceremony's id must have 32 bytes");
+  return read_array<32>(bytes, "malformed message: a ceremony's id must have 32 bytes");
 }
 
 // A replica that can't use its database describes itself by a fault alone. Without that, it would
@@ -114,9 +116,12 @@ Result<std::vector<frost::EncodedCommitment>> still_encoded(
 Result<ceremony::Brief> decode(const v1::Brief& message) {
   const ByteView path = view(message.path());
   if (path.size() % 32 != 0 || path.size() / 32 > ceremony::slice_path_limit)
-    return fail(Code::malformed, "a slice's path may have at most 32 hashes of 32 bytes");
+    return fail(Code::malformed,
+                "malformed message: a slice's path may have at most 32 hashes of 32 bytes");
   ceremony::Brief out{{message.size(), {}, message.place(), {}}, {}};
-  QUORATE_TRY(out.slice.root, read_array<32>(message.root(), "a slice's root must have 32 bytes"));
+  QUORATE_TRY(
+      out.slice.root,
+      read_array<32>(message.root(), "malformed message: a slice's root must have 32 bytes"));
   QUORATE_TRY(out.named_r, read_array<32>(message.named_r(), "a named R has 32 bytes"));
   out.slice.path.resize(path.size() / 32);
   for (std::size_t i = 0; i < out.slice.path.size(); ++i)
@@ -127,7 +132,7 @@ Result<ceremony::Brief> decode(const v1::Brief& message) {
 Result<encoding::Signed> decode(const v1::Signed& message) {
   encoding::Signed out;
   if (message.signature().size() != out.signature.size()) {
-    return fail(Code::malformed, "a signature must have 64 bytes, not " +
+    return fail(Code::malformed, "malformed message: a signature must have 64 bytes, not " +
                                      std::to_string(message.signature().size()));
   }
   append(out.body, view(message.body()));
@@ -190,7 +195,8 @@ Result<std::vector<Bytes>> decode_administrators(
   std::vector<Bytes> blobs;
   for (const std::string& blob : signatures) {
     if (blobs.size() == ceremony::max_administrators || blob.size() > ceremony::max_sshsig_size) {
-      return fail(Code::too_large, "at most 16 signatures of administrators, of 8 KiB each");
+      return fail(Code::too_large,
+                  "a request may carry at most 16 signatures of administrators, of 8 KiB each");
     }
     append(blobs.emplace_back(), view(blob));
   }
@@ -215,7 +221,8 @@ Result<ceremony::SignedTranscript> decode(const v1::Activate& message) {
 
 Result<ceremony::RootLifecycle> decode(const v1::Root& message) {
   if (message.kind() > UINT8_MAX)
-    return fail(Code::malformed, "a ceremony's kind must fit in one byte");
+    return fail(Code::malformed,
+                "malformed response from the node: a ceremony's kind must fit in one byte");
   ceremony::RootLifecycle lifecycle{{},
                                     static_cast<std::uint8_t>(message.kind()),
                                     message.not_before(),

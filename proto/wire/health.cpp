@@ -103,10 +103,15 @@ Result<ReplicaHealth> read_replica(encoding::Reader& reader) {
   QUORATE_TRY(replica.release, reader.text(longest_release, "a replica's release"));
   QUORATE_TRY(replica.heard_s, reader.u64("when a replica was heard"));
   QUORATE_TRY(const std::uint8_t is_self, reader.u8("whether a replica is the one that answers"));
-  if (replica.name.empty()) return fail(Code::malformed, "a replica has no name");
-  if (!is_word(replica.state)) return fail(Code::malformed, "a replica's state is malformed");
+  if (replica.name.empty())
+    return fail(Code::malformed, "malformed health report from the node: a replica has no name");
+  if (!is_word(replica.state))
+    return fail(Code::malformed,
+                "malformed health report from the node: a replica's state is malformed");
   if (is_self > 1)
-    return fail(Code::malformed, "the flag for the responding replica must be 0 or 1");
+    return fail(Code::malformed,
+                "malformed health report from the node: the flag for the responding replica must "
+                "be 0 or 1");
   replica.is_self = is_self == 1;
   return replica;
 }
@@ -136,11 +141,15 @@ Result<std::vector<ReplicaHealth>> decode_replicas(ByteView bytes) {
   if (bytes.empty()) return replicas;
   encoding::Reader reader(bytes);
   QUORATE_TRY(const std::uint16_t count, reader.count(max_replicas, "replicas"));
-  if (count == 0) return fail(Code::malformed, "an empty list of replicas must be left out");
+  if (count == 0)
+    return fail(
+        Code::malformed,
+        "malformed health report from the node: an empty list of replicas must be left out");
   while (replicas.size() < count) {
     QUORATE_TRY(ReplicaHealth replica, read_replica(reader));
     if (!replicas.empty() && replicas.back().name >= replica.name)
-      return fail(Code::malformed, "the replicas' names are not sorted");
+      return fail(Code::malformed,
+                  "malformed health report from the node: the replicas' names are not sorted");
     replicas.push_back(std::move(replica));
   }
   QUORATE_CHECK(reader.finish("the list of replicas"));

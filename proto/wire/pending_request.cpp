@@ -54,7 +54,8 @@ Result<PendingState> read_pending_state(const std::string& state_name) {
   for (const auto state : {PendingState::waiting, PendingState::ready, PendingState::signed_}) {
     if (state_name == wire::name(state)) return state;
   }
-  return fail(Code::malformed, "a pending request has an unknown state");
+  return fail(Code::malformed,
+              "malformed response from the node: a pending request has an unknown state");
 }
 
 Result<PendingRequest> read_pending(const v1::Letter& message) {
@@ -71,7 +72,9 @@ Result<PendingRequest> read_pending(const v1::Letter& message) {
   out.since = message.since();
   out.not_after = message.not_after();
   if (std::max(out.since, out.not_after) > text::last_second)
-    return fail(Code::malformed, "a pending request has a time after the year 9999");
+    return fail(
+        Code::malformed,
+        "malformed response from the node: a pending request has a time after the year 9999");
   QUORATE_TRY(out.approved_by, read_people(message.approved_by()));
   QUORATE_TRY(out.may_approve, read_people(message.may_approve()));
   QUORATE_CHECK(check_max(message.declined_size(), max_names, "declines in a pending request"));

@@ -292,7 +292,8 @@ Result<CaConstraints> decode_terms(ByteView bytes) {
   QUORATE_TRY(out.validity, read_validity(in));
   QUORATE_TRY(const std::uint8_t issuing, in.u8("issuing"));
   out.issuing = Issuing{issuing};
-  if (out.issuing > Issuing::mutual_tls) return fail(Code::malformed, "issuing must be 0, 1 or 2");
+  if (out.issuing > Issuing::mutual_tls)
+    return fail(Code::malformed, "malformed X.509 options of a root: issuing must be 0, 1 or 2");
   QUORATE_TRY(out.scope, read_scope(in));
   QUORATE_TRY(out.crl, in.text(crl_address_limit, "the CRL's address"));
   QUORATE_CHECK(in.finish("the X.509 options"));

@@ -59,7 +59,7 @@ Result<ssh::PublicKey> key_of(ByteView spki) {
   QUORATE_TRY(const ByteView bits, in.value(der::Tag::bit_string));
   QUORATE_CHECK(in.finish());
   if (bits.empty() || bits[0] != 0)
-    return fail(Code::malformed, "the key is not a whole number of bytes");
+    return fail(Code::malformed, "malformed public key: the key is not a whole number of bytes");
   for (const KeyKind kind :
        {KeyKind::ed25519, KeyKind::ecdsa, KeyKind::ecdsa_p384, KeyKind::ecdsa_p521}) {
     if (algorithm != key_algorithm(kind)) continue;

@@ -31,7 +31,7 @@ Status skip_attribute(der::Reader& set) {
     QUORATE_CHECK(in.value(tag));
     return in.finish();
   }
-  return fail(Code::malformed, "an attribute is not a string");
+  return fail(Code::malformed, "malformed X.509 subject: an attribute is not a string");
 }
 
 Status check_name_layout(ByteView subject) {

@@ -22,7 +22,8 @@ Result<OwnCertificate> own_certificate_of(net::Tls::Pem pem) {
   QUORATE_TRY(net::Tls tls, net::Tls::make(pem));
   QUORATE_TRY(std::vector<Bytes> all,
               x509::documents_in(x509::certificate_label, bytes_of(pem.chain)));
-  if (all.empty()) return fail(Code::configuration, "there is no certificate");
+  if (all.empty())
+    return fail(Code::configuration, "there is no certificate in the front end's own TLS chain");
   QUORATE_TRY(x509::Certificate fields, x509::read_certificate(all.front()));
   return OwnCertificate{std::move(tls), std::move(all.front()), std::move(fields)};
 }

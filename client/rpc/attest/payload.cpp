@@ -87,7 +87,8 @@ Result<Bytes> without_req(ByteView signed_payload) {
   Bytes bytes = bytes_from(statement::canonical(payload));
   QUORATE_CHECK(statement::parse_access(bytes));
   if (!std::ranges::equal(statement::with_req(bytes), signed_payload)) {
-    return fail(Code::malformed, "`req` is not the hash of the rest of the statement");
+    return fail(Code::malformed,
+                "malformed access statement: `req` is not the hash of the rest of the statement");
   }
   return bytes;
 }

@@ -111,7 +111,8 @@ class TokenBackend final : public Backend, private ResidentShares {
 
   Result<DataKey> unwrap(const KeyId& key, ByteView wrapped, ByteView aad) override {
     if (!is_wrapped_size(sealing().way, wrapped.size())) {
-      return fail(Code::blob_damaged, "the wrapped data key has a wrong length");
+      return fail(Code::blob_damaged,
+                  "sealed data is damaged: the wrapped data key has a wrong length");
     }
     return run<DataKey>(
         [this_engine = engine_.get(), key, wrapped = Bytes(wrapped.begin(), wrapped.end()),
