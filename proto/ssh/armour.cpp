@@ -92,10 +92,10 @@ Result<Bytes> from_armour(std::string_view label, std::string_view text, std::si
   const std::string begin = begin_of(label);
   const std::size_t start = tidied.find(begin);
   if (start == std::string::npos) {
-    const bool has_decisions = tidied.find("BEGIN " + std::string(label)) != std::string::npos;
+    const bool has_label = tidied.find("BEGIN " + std::string(label)) != std::string::npos;
     return fail(Code::malformed,
                 "there is no line " + begin + " in it" +
-                    (has_decisions ? ": a program replaced its hyphens with other dashes" : ""));
+                    (has_label ? ": a program replaced its hyphens with other dashes" : ""));
   }
   const std::size_t inside = start + begin.size();
   if (tidied.find(begin, inside) != std::string::npos) {
