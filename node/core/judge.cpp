@@ -99,6 +99,13 @@ Status validate_first_signature(RequestEvaluation& evaluation, const Root& root,
   return Done{};
 }
 
+bool records_reason(const ledger::SignedVerdict& signed_verdict, const ledger::Salt& salt,
+                    std::string_view reason) {
+  const Result<ledger::Record> record = ledger::decode_record(signed_verdict.record);
+  const auto* const verdict = record ? std::get_if<ledger::Verdict>(&record->body) : nullptr;
+  return verdict != nullptr && verdict->reason == ledger::salted_hash(salt, bytes_of(reason));
+}
+
 }  // namespace
 
 std::string as_reason(std::string message) {
@@ -129,7 +136,10 @@ bool RequestEvaluation::lacks_only_approvals() const {
 
 Refused RequestEvaluation::refused() const {
   Refused answer{Refusal{status.error(), wait_s}};
-  if (verdict) {
+  // A repeated request reuses its earlier verdict, but the reason may read differently by now: it
+  // names a shorter wait, or an upgrade has reworded it. Such a verdict is left out, because the
+  // client would conclude that this node records one reason and reports another.
+  if (verdict && records_reason(*verdict, reason_salt, status.error().message)) {
     answer.verdict = ledger::encode(*verdict);
     answer.salt = reason_salt;
   }

@@ -193,5 +193,25 @@ TEST_F(Approvals, LimitsCountApprovedRequestsOnceAndSurviveARestart) {
   EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(one_more()));
 }
 
+// The reason names the remaining wait. It also changes when an upgrade rewords it.
+TEST_F(Approvals, RepeatedRefusalNeverCarriesAVerdictForAnotherReason) {
+  const auto send = [&] { return call({{&world_.carol}, {&world_.dave}}); };
+  for (int i = 0; i < 5; ++i) {
+    ASSERT_TRUE(std::holds_alternative<node::PartialAnswer>(send()));
+    asked_ = world_.file_statement(*releases_);
+  }
+  const auto first = std::get<node::Refused>(send());
+  ASSERT_FALSE(first.verdict.empty());
+  EXPECT_EQ(std::get<node::Refused>(send()).verdict, first.verdict);
+
+  const std::uint64_t records = world_.hosts[0]->records();
+  world_.clock_ms += 120'000;
+  const auto later = std::get<node::Refused>(send());
+  ASSERT_EQ(later.refusal.error.code, Code::rate_limited);
+  ASSERT_NE(later.refusal.error.message, first.refusal.error.message);
+  EXPECT_TRUE(later.verdict.empty());
+  EXPECT_EQ(world_.hosts[0]->records(), records);
+}
+
 }  // namespace
 }  // namespace quorate::testing
