@@ -110,9 +110,9 @@ TEST(Revocable, ANameIsAGuess) {
 
 TEST(Revocable, WhatRatherLooksLikeSomethingElseSaysWhat) {
   const std::vector<std::pair<std::string, std::string>> cases = {
-      {"./bob", "a file"},
-      {"~/.ssh/id_ed25519", "a file"},
-      {"bob-cert.pbu", "a file"},
+      {"./bob", "an existing file"},
+      {"~/.ssh/id_ed25519", "an existing file"},
+      {"bob-cert.pbu", "an existing file"},
       {"Alice", "not a valid person's name"},
       {"alice smith", "blanks"},
       {"ssh-user:17466924387116556552", "ssh-users"},

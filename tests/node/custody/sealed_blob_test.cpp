@@ -132,7 +132,7 @@ TEST(Blob, OfTheLargestSecretOpens) {
   EXPECT_EQ(open_blob(sealed.backend, sealed.place, blob).value().size(), max_secret_size);
   EXPECT_DEATH(
       (void)seal_blob(sealed.backend, sealed.place, Bytes(max_secret_size + 1, 3), sealed.entropy),
-      "largest_secret");
+      "max_secret_size");
   EXPECT_DEATH((void)seal_blob(sealed.backend, sealed.place, {}, sealed.entropy), "secret.empty");
 }
 

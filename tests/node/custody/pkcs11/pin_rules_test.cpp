@@ -126,7 +126,7 @@ TEST_F(PinRules, ARefusalNamesWhatTheFileHasAroundThePin) {
   const auto backend = opened(config_);
   EXPECT_EQ(backend->health().state, State::pin_refused);
   EXPECT_THAT(backend->health().advice,
-              HasSubstr("a byte-order mark and a carriage return, taken"));
+              HasSubstr("a byte-order mark and a carriage return, treated"));
   write_pin("wrong-pin\r\n");
   const auto keys = init_token_keys(token_, {folder_ / "pin"}, entropy_, with_faults);
   ASSERT_FALSE(keys);
