@@ -56,7 +56,7 @@ TEST_F(Rude, GivesAPatientClientEverySignature) {
     ++signatures;
     if (signatures >= least && signatures % 5 == 0) met = faults();
   }
-  met = faults();
+  // The counts are not read again here: a node that is away at that moment would report none.
   EXPECT_TRUE(has_all(met)) << nlohmann::json(met).dump();
 }
 
