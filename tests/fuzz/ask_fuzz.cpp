@@ -16,7 +16,7 @@ void decode(ByteView message) {
 
 }  // namespace
 
-void call(ByteView input) {
+void ask(ByteView input) {
   decode(input);
   wire::FrameReader frames;
   frames.feed(input);
