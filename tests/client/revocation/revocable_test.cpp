@@ -110,8 +110,8 @@ TEST(Revocable, ANameIsAGuess) {
 
 TEST(Revocable, WhatRatherLooksLikeSomethingElseSaysWhat) {
   const std::vector<std::pair<std::string, std::string>> cases = {
-      {"./bob", "an existing file"},
-      {"~/.ssh/id_ed25519", "an existing file"},
+      {"./bob", "a file name"},
+      {"~/.ssh/id_ed25519", "a file name"},
       {"bob-cert.pbu", "an existing file"},
       {"Alice", "not a valid person's name"},
       {"alice smith", "blanks"},
