@@ -27,7 +27,7 @@ std::string in_seconds(std::chrono::milliseconds time) {
 }
 
 std::string_view field_of(const PGresult* result, int field) {
-  const char* const value = PQresultErrorField(result, field);
+  const char* const value = libpq().PQresultErrorField(result, field);
   return value == nullptr ? "" : value;
 }
 
@@ -118,7 +118,7 @@ std::string last_reason(std::string_view report) {
 
 // Before it is logged in, libpq tells the server's SQLSTATE only as a part of its report.
 Unexpected<Error> connection_error(const PGconn* handle, const Host& host) {
-  const std::string_view report = PQerrorMessage(handle);
+  const std::string_view report = libpq().PQerrorMessage(handle);
   const auto mentions = [&](std::string_view phrase) {
     return report.find(phrase) != std::string_view::npos;
   };
@@ -126,7 +126,7 @@ Unexpected<Error> connection_error(const PGconn* handle, const Host& host) {
     return fail(Code::configuration, "can't log in to PostgreSQL at " + host.shown() + " (" +
                                          last_reason(report) + "): " + way_out);
   };
-  if (PQconnectionNeedsPassword(handle) != 0) {
+  if (libpq().PQconnectionNeedsPassword(handle) != 0) {
     return refused(
         "put the password into a file, and name that in `database_password_file` (for `database "
         "move`: --password-file)");
@@ -163,26 +163,26 @@ Result<Handle> log_in(const std::string& options, const Host& host, const Passwo
   const std::array<const char*, 3> names{"dbname", "password", nullptr};
   const std::array<const char*, 3> values{options.c_str(), text_of(password.expose()).data(),
                                           nullptr};
-  Handle handle(PQconnectStartParams(names.data(), values.data(), 1));
+  Handle handle(libpq().PQconnectStartParams(names.data(), values.data(), 1));
   if (!handle) return out_of_reach(host, "out of memory");
-  PQsetErrorVerbosity(handle.get(), PQERRORS_VERBOSE);
-  PQsetNoticeReceiver(handle.get(), [](void*, const PGresult*) {}, nullptr);
+  libpq().PQsetErrorVerbosity(handle.get(), PQERRORS_VERBOSE);
+  libpq().PQsetNoticeReceiver(handle.get(), [](void*, const PGresult*) {}, nullptr);
 
   PostgresPollingStatusType state = PGRES_POLLING_WRITING;
   while (state != PGRES_POLLING_OK) {
-    if (state == PGRES_POLLING_FAILED || PQstatus(handle.get()) == CONNECTION_BAD)
+    if (state == PGRES_POLLING_FAILED || libpq().PQstatus(handle.get()) == CONNECTION_BAD)
       return connection_error(handle.get(), host);
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_clock::now());
-    pollfd socket{PQsocket(handle.get()), POLLOUT, 0};
+    pollfd socket{libpq().PQsocket(handle.get()), POLLOUT, 0};
     if (state == PGRES_POLLING_READING) socket.events = POLLIN;
     const int ready = left.count() > 0 ? ::poll(&socket, 1, static_cast<int>(left.count())) : 0;
     if (ready < 0 && errno == EINTR) continue;
     if (ready <= 0)
       return out_of_reach(host, "no answer in " + std::to_string(prompt_ms / 1000) + " s");
-    state = PQconnectPoll(handle.get());
+    state = libpq().PQconnectPoll(handle.get());
   }
   // libpq keeps it only for PQreset(), which we never call.
-  char* const stored_password = PQpass(handle.get());
+  char* const stored_password = libpq().PQpass(handle.get());
   if (stored_password != nullptr && *stored_password != '\0')
     sodium_memzero(stored_password, std::strlen(stored_password));
   return handle;
@@ -317,7 +317,7 @@ Result<std::unique_ptr<Connection>> start_session_at(const Url& url, const Host&
                                                      const Settings& settings,
                                                      const Password& password) {
   QUORATE_TRY(Handle handle, dial(url, host, settings, password));
-  if (PQserverVersion(handle.get()) < oldest_release * 10'000) {
+  if (libpq().PQserverVersion(handle.get()) < oldest_release * 10'000) {
     return fail(Code::configuration, "PostgreSQL at " + host.shown() +
                                          " is too old: upgrade it to release " +
                                          std::to_string(oldest_release) + " or later");
@@ -353,8 +353,10 @@ Command::Command(std::string text, std::span<const Parameter> parameters) : sql(
 
 Connection::Connection(Handle handle, std::string endpoint)
     : handle_(std::move(handle)), place_(std::move(endpoint)) {
-  PQsetNoticeReceiver(handle_.get(), on_notice, this);
-  if (PQsetnonblocking(handle_.get(), 1) != 0 || PQenterPipelineMode(handle_.get()) != 1) lose();
+  libpq().PQsetNoticeReceiver(handle_.get(), on_notice, this);
+  if (libpq().PQsetnonblocking(handle_.get(), 1) != 0 ||
+      libpq().PQenterPipelineMode(handle_.get()) != 1)
+    lose();
 }
 
 void Connection::on_notice(void* connection, const PGresult* notice) {
@@ -365,7 +367,7 @@ void Connection::on_notice(void* connection, const PGresult* notice) {
 }
 
 bool Connection::is_in_transaction() const {
-  const PGTransactionStatusType status = PQtransactionStatus(handle_.get());
+  const PGTransactionStatusType status = libpq().PQtransactionStatus(handle_.get());
   return status == PQTRANS_INTRANS || status == PQTRANS_INERROR;
 }
 
@@ -394,11 +396,11 @@ Result<Connection::PendingResults> Connection::send(const std::vector<Command>& 
   if (!is_open()) return Unexpected(loss_);
   PendingResults owed;
   for (const Command& command : commands) QUORATE_CHECK(send_one(command, owed));
-  if (PQpipelineSync(handle_.get()) != 1) return lose();
+  if (libpq().PQpipelineSync(handle_.get()) != 1) return lose();
   began_ = std::chrono::steady_clock::now();
   heard_ = began_;
   for (;;) {
-    const int unsent = PQflush(handle_.get());
+    const int unsent = libpq().PQflush(handle_.get());
     if (unsent == 0) return owed;
     if (unsent < 0) return lose();
     // The server may not read on before we have taken its answers.
@@ -411,8 +413,8 @@ Status Connection::send_one(const Command& command, PendingResults& owed) {
   const auto [named, is_new] = names_.try_emplace(Key(command.sql, command.types));
   if (is_new) {
     named->second = "q" + std::to_string(++named_);
-    if (PQsendPrepare(handle_.get(), named->second.c_str(), command.sql.c_str(), count,
-                      command.types.data()) != 1) {
+    if (libpq().PQsendPrepare(handle_.get(), named->second.c_str(), command.sql.c_str(), count,
+                              command.types.data()) != 1) {
       return lose();
     }
     owed.emplace_back(named);
@@ -427,8 +429,8 @@ Status Connection::send_one(const Command& command, PendingResults& owed) {
     lengths.push_back(value ? static_cast<int>(value->size()) : 0);
   }
   const std::vector<int> formats(values.size(), binary_format);
-  if (PQsendQueryPrepared(handle_.get(), named->second.c_str(), count, values.data(),
-                          lengths.data(), formats.data(), binary_format) != 1) {
+  if (libpq().PQsendQueryPrepared(handle_.get(), named->second.c_str(), count, values.data(),
+                                  lengths.data(), formats.data(), binary_format) != 1) {
     return lose();
   }
   owed.emplace_back();
@@ -440,7 +442,7 @@ Result<std::vector<Rows>> Connection::receive(const PendingResults& owed) {
   std::optional<Error> failure;
   for (const std::optional<Names::iterator>& prepared : owed) {
     QUORATE_TRY(auto result, next_result());
-    const ExecStatusType status = PQresultStatus(result.get());
+    const ExecStatusType status = libpq().PQresultStatus(result.get());
     const bool is_good = status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK;
     if (!is_good && !failure) failure = refusal(result.get());
     if (!is_open()) return Unexpected(loss_);
@@ -451,21 +453,22 @@ Result<std::vector<Rows>> Connection::receive(const PendingResults& owed) {
   }
   // Outside of a transaction the server commits at the Sync, which may fail too.
   QUORATE_TRY(const auto end, next_result());
-  if (PQresultStatus(end.get()) != PGRES_PIPELINE_SYNC) return lose(refusal(end.get()).message);
+  if (libpq().PQresultStatus(end.get()) != PGRES_PIPELINE_SYNC)
+    return lose(refusal(end.get()).message);
   if (failure) return Unexpected(std::move(*failure));
   return answers;
 }
 
 // Null after each statement's result.
-Result<Owned<PGresult, PQclear>> Connection::next_result() {
-  while (PQisBusy(handle_.get()) != 0) QUORATE_CHECK(wait(POLLIN));
-  return Owned<PGresult, PQclear>(PQgetResult(handle_.get()));
+Result<OwnedResult> Connection::next_result() {
+  while (libpq().PQisBusy(handle_.get()) != 0) QUORATE_CHECK(wait(POLLIN));
+  return OwnedResult(libpq().PQgetResult(handle_.get()));
 }
 
 // Only briefly: OpenSSL may hold bytes that libpq has not taken yet, and poll() does not see those.
 Status Connection::wait(short events) {
   const auto before = std::chrono::steady_clock::now();
-  pollfd socket{PQsocket(handle_.get()), events, 0};
+  pollfd socket{libpq().PQsocket(handle_.get()), events, 0};
   const int ready = ::poll(&socket, 1, 50);
   if (ready < 0 && errno != EINTR) return lose("poll() failed");
   if (ready > 0) heard_ = std::chrono::steady_clock::now();
@@ -478,7 +481,7 @@ Status Connection::wait(short events) {
     return lose("no answer was complete after " + in_seconds(longest) +
                 "; the server or the network is too slow");
   }
-  if (PQconsumeInput(handle_.get()) != 1) return lose();
+  if (libpq().PQconsumeInput(handle_.get()) != 1) return lose();
   return Done{};
 }
 
@@ -493,11 +496,11 @@ Error Connection::refusal(const PGresult* result) {
 Unexpected<Error> Connection::lose(std::string reason) {
   if (!is_open()) return Unexpected(loss_);
   if (reason.empty()) {
-    const std::string_view report = PQerrorMessage(handle_.get());
+    const std::string_view report = libpq().PQerrorMessage(handle_.get());
     reason = printable(report.substr(0, report.find('\n')));
     // What the server said last may be unread.
-    if (PQisBusy(handle_.get()) == 0) {
-      const Owned<PGresult, PQclear> last(PQgetResult(handle_.get()));
+    if (libpq().PQisBusy(handle_.get()) == 0) {
+      const OwnedResult last(libpq().PQgetResult(handle_.get()));
       if (ends_session(last.get())) farewell_ = message_of(last.get());
     }
     if (!farewell_.empty()) reason = farewell_;

@@ -3,8 +3,6 @@
 
 #pragma once
 
-#include <libpq-fe.h>
-
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -16,6 +14,7 @@
 
 #include "crypto/base/owned.h"
 #include "crypto/base/result.h"
+#include "platform/postgres/libpq.h"
 #include "platform/postgres/postgres.h"
 #include "platform/postgres/rows.h"
 #include "platform/postgres/url.h"
@@ -25,7 +24,7 @@ namespace quorate::postgres {
 
 // Makes a connection to one host, within a fixed time.
 
-using Handle = Owned<PGconn, PQfinish>;
+using Handle = Owned<PGconn, close_connection>;
 
 // For looking up a name, for each of its addresses, and for what a server answers without any work.
 inline constexpr std::uint64_t prompt_ms = 3000;
@@ -58,7 +57,7 @@ class Connection {
   bool is_open() const { return handle_ != nullptr; }
   const Error& loss() const { return loss_; }  // why it is not
   const std::string& place() const { return place_; }
-  int server_process() const { return PQbackendPID(handle_.get()); }
+  int server_process() const { return libpq().PQbackendPID(handle_.get()); }
   bool is_in_transaction() const;
   // Of the last exchange(): the SQLSTATE of its failure, and the server's first warning. Or empty.
   const std::string& failed_state() const { return failed_state_; }
@@ -73,7 +72,7 @@ class Connection {
   Result<PendingResults> send(const std::vector<Command>& commands);
   Status send_one(const Command& command, PendingResults& owed);
   Result<std::vector<Rows>> receive(const PendingResults& owed);
-  Result<Owned<PGresult, PQclear>> next_result();
+  Result<OwnedResult> next_result();
   Status wait(short events);
   Error refusal(const PGresult* result);
   // Closes the connection. Without a reason, it takes the server's or libpq's.

@@ -43,7 +43,7 @@ struct Settings {
 
 // Without a connection. Fails with `configuration`, naming the way out, where the URL is malformed,
 // has a password in it, or names another machine without `sslmode=verify-full`. Never quotes a
-// password.
+// password. Loads libpq, and also fails so where that is missing or too old.
 Status check_url(const std::string& url);
 
 // Does not connect yet. Fails as check_url() does.

@@ -71,22 +71,23 @@ ByteArray<8> as_bigint(std::int64_t integer) {
   return bytes;
 }
 
-std::string_view Rows::tag() const { return result_ ? PQcmdStatus(result_.get()) : ""; }
+std::string_view Rows::tag() const { return result_ ? libpq().PQcmdStatus(result_.get()) : ""; }
 
 std::uint64_t Rows::changed() const {
   const std::string_view verb = tag().substr(0, tag().find(' '));
   if (verb != "INSERT" && verb != "UPDATE" && verb != "DELETE") return 0;
-  return whole_number(PQcmdTuples(result_.get())).value_or(0);
+  return whole_number(libpq().PQcmdTuples(result_.get())).value_or(0);
 }
 
 Status Rows::check_types() const {
-  for (int column = 0; column < PQnfields(result_.get()); ++column) {
-    const Encoding encoding = encoding_of(PQftype(result_.get(), column));
+  for (int column = 0; column < libpq().PQnfields(result_.get()); ++column) {
+    const Encoding encoding = encoding_of(libpq().PQftype(result_.get(), column));
     bool is_good = encoding != Encoding::other;
     for (int row = 0; encoding == Encoding::numeric && is_good && row < size(); ++row)
       is_good = read_numeric(raw(row, column)).has_value();
     if (is_good) continue;
-    return fail(Code::io, "PostgreSQL's column " + printable(PQfname(result_.get(), column)) +
+    return fail(Code::io, "PostgreSQL's column " +
+                              printable(libpq().PQfname(result_.get(), column)) +
                               " holds neither whole numbers nor bytes: undo what was done to its "
                               "table");
   }
@@ -95,18 +96,18 @@ Status Rows::check_types() const {
 
 bool Rows::is_null(int row, int column) const {
   const bool is_there =
-      row >= 0 && row < size() && column >= 0 && column < PQnfields(result_.get());
-  return !is_there || PQgetisnull(result_.get(), row, column) != 0;
+      row >= 0 && row < size() && column >= 0 && column < libpq().PQnfields(result_.get());
+  return !is_there || libpq().PQgetisnull(result_.get(), row, column) != 0;
 }
 
 ByteView Rows::raw(int row, int column) const {
-  return bytes_of({PQgetvalue(result_.get(), row, column),
-                   static_cast<std::size_t>(PQgetlength(result_.get(), row, column))});
+  return bytes_of({libpq().PQgetvalue(result_.get(), row, column),
+                   static_cast<std::size_t>(libpq().PQgetlength(result_.get(), row, column))});
 }
 
 std::int64_t Rows::integer(int row, int column) const {
   if (is_null(row, column)) return 0;
-  const Encoding encoding = encoding_of(PQftype(result_.get(), column));
+  const Encoding encoding = encoding_of(libpq().PQftype(result_.get(), column));
   const ByteView bytes = raw(row, column);
   if (encoding == Encoding::bytes) return whole_number<std::int64_t>(text_of(bytes)).value_or(0);
   if (encoding == Encoding::numeric) return read_numeric(bytes).value_or(0);
@@ -115,7 +116,8 @@ std::int64_t Rows::integer(int row, int column) const {
 
 ByteView Rows::view(int row, int column) const {
   if (is_null(row, column)) return {};
-  if (encoding_of(PQftype(result_.get(), column)) == Encoding::bytes) return raw(row, column);
+  if (encoding_of(libpq().PQftype(result_.get(), column)) == Encoding::bytes)
+    return raw(row, column);
   return bytes_of(digits_[column] = std::to_string(integer(row, column)));
 }
 

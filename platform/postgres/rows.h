@@ -2,15 +2,13 @@
 
 #pragma once
 
-#include <libpq-fe.h>
-
 #include <cstdint>
 #include <map>
 #include <string>
 
 #include "crypto/base/bytes.h"
-#include "crypto/base/owned.h"
 #include "crypto/base/result.h"
+#include "platform/postgres/libpq.h"
 
 namespace quorate::postgres {
 
@@ -31,7 +29,7 @@ class Rows {
   Rows() = default;
   explicit Rows(PGresult* result) : result_(result) {}
 
-  int size() const { return PQntuples(result_.get()); }
+  int size() const { return libpq().PQntuples(result_.get()); }
   // How many rows the statement inserted, changed or deleted.
   std::uint64_t changed() const;
   std::string_view tag() const;  // "COMMIT", "INSERT 0 1"
@@ -47,7 +45,7 @@ class Rows {
  private:
   ByteView raw(int row, int column) const;
 
-  Owned<PGresult, PQclear> result_;
+  OwnedResult result_;
   mutable std::map<int, std::string> digits_;  // by column
 };
 

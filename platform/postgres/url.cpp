@@ -1,16 +1,15 @@
 #include "platform/postgres/url.h"
 
 #include <arpa/inet.h>
-#include <libpq-fe.h>
 #include <openssl/x509.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdlib>
 
-#include "crypto/base/owned.h"
 #include "crypto/base/printable.h"
 #include "platform/os/open_file.h"
+#include "platform/postgres/libpq.h"
 #include "platform/postgres/postgres.h"
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
@@ -89,7 +88,7 @@ std::string unknown_parameter(std::string_view url) {
   for (const std::string_view parameter : split(url, '&')) {
     const std::string alone = "postgresql://?" + std::string(parameter);
     const std::string_view key = parameter.substr(0, parameter.find('='));
-    if (!Owned<PQconninfoOption, PQconninfoFree>(PQconninfoParse(alone.c_str(), nullptr)) &&
+    if (!OwnedOptions(libpq().PQconninfoParse(alone.c_str(), nullptr)) &&
         is_made_of(key, Letters::any_case, "_-"))
       return std::string(key);
   }
@@ -98,7 +97,7 @@ std::string unknown_parameter(std::string_view url) {
 
 // libpq knows `sslrootcert=system` from release 16 on.
 std::string system_roots() {
-  if (PQlibVersion() >= 160'000) return "system";
+  if (libpq().PQlibVersion() >= 160'000) return "system";
   // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing changes the environment by now
   const char* const named = std::getenv(X509_get_default_cert_file_env());
   return named != nullptr ? named : X509_get_default_cert_file();
@@ -111,7 +110,7 @@ Result<Options> read_options(const std::string& url) {
       "has a password in it, which others could read: put that into a file, and name the file in "
       "`database_password_file` (for `database move`: --password-file)");
   if (has_password_before_host(url)) return has_password;
-  const Owned<PQconninfoOption, PQconninfoFree> parsed(PQconninfoParse(url.c_str(), nullptr));
+  const OwnedOptions parsed(libpq().PQconninfoParse(url.c_str(), nullptr));
   if (!parsed) {
     const std::string unknown = unknown_parameter(url);
     if (unknown.empty()) return malformed_url();
@@ -213,6 +212,7 @@ std::string Host::shown() const {
 }
 
 Result<Url> Url::parse(const std::string& url) {
+  QUORATE_CHECK(load_libpq());
   QUORATE_TRY(Options options, read_options(url));
   QUORATE_CHECK(check_options(options));
   QUORATE_TRY(std::vector<Host> hosts, read_hosts(options));

@@ -68,6 +68,15 @@ def resident_kib(quorum):
     return int(re.search(r"VmRSS:\s*(\d+)", pathlib.Path(f"/proc/{quorum.running['alpha'].pid}/status").read_text())[1])
 
 
+def a_node_on_sqlite_has_no_libpq(quorum):
+    try:
+        maps = pathlib.Path(f"/proc/{quorum.running['alpha'].pid}/maps").read_text()
+    except PermissionError:
+        print("not checked for libpq: a node hides its memory from all but root")
+        return
+    assert "/libsqlite3." in maps and "/libpq." not in maps, maps
+
+
 def many_leave_nothing_behind(quorum, root, count):
     keys = [quorum.keys_in_token(name) for name in quorum.names()]
     times, memory, epoch = [], [], root["epoch"]
@@ -95,3 +104,4 @@ with Quorum(arguments.programs) as five:
     files = five.json("root show files")
     shares_of_two_epochs_make_no_key(five, files)
     many_leave_nothing_behind(five, files, arguments.count)
+    a_node_on_sqlite_has_no_libpq(five)
