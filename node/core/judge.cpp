@@ -19,6 +19,8 @@ using statement::Statement;
 
 namespace {
 
+constexpr std::string_view node_toml_suffix = " (node.toml)";
+
 // Returns the requester of an ACME request. ACME evidence (type 5) is always the only evidence in
 // its request, so its index is 0 and there are no approvers.
 statement::VerifiedEvidence subscriber_called(const std::string& person) {
@@ -53,7 +55,7 @@ class PeopleOfLists final : public statement::People {
     if (auto person = policy_.person_of(key)) return person;
     const std::optional<std::string> person = own_.person_of(key);
     if (!person || !own_.has_role(*person, config::PersonRole::administrator)) return std::nullopt;
-    return *person + std::string(of_node_toml);
+    return node_toml_name(*person);
   }
 
  private:
@@ -107,6 +109,12 @@ bool records_reason(const ledger::SignedVerdict& signed_verdict, const ledger::S
 }
 
 }  // namespace
+
+std::string node_toml_name(const std::string& person) {
+  return person + std::string(node_toml_suffix);
+}
+
+bool is_node_toml_name(std::string_view name) { return name.ends_with(node_toml_suffix); }
 
 std::string as_reason(std::string message) {
   if (message.size() > ledger::reason_limit) message.resize(ledger::reason_limit);

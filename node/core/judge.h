@@ -41,9 +41,11 @@ Status check_fits_root(const statement::Statement& stmt, const ceremony::EpochRe
 // each name.
 Demand demand_of(const policy::AcmeRules& rules, const ceremony::MemberSet& members);
 
-// The suffix for the name of a person whose key is in node.toml but not in the policy. It keeps
-// that person from matching a member of any policy group.
-inline constexpr std::string_view of_node_toml = " (node.toml)";
+// Returns the name under which a person is known whose key is in node.toml but not in the policy.
+// It has a suffix that keeps the person from matching a member of any policy group.
+std::string node_toml_name(const std::string& person);
+// Whether `node_toml_name()` made this name.
+bool is_node_toml_name(std::string_view name);
 
 // The working state and result of validating one request. The fields are filled in as the checks
 // proceed, so later ones are unset after an early failure.

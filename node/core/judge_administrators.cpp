@@ -160,7 +160,7 @@ Status RequestValidator::check_protected(const RequestEvaluation& evaluation,
     // Request ids are protected too, as are the names that verdicts give to an operator who is not
     // in the policy. Anybody who could revoke those could block every change.
     const bool could_stop_changes =
-        entry.type == RevocationType::request || entry.value.ends_with(of_node_toml) ||
+        entry.type == RevocationType::request || is_node_toml_name(entry.value) ||
         (entry.type == RevocationType::person && requester::is_key(entry.value));
     if (config_.follow && (found != all.end() || could_stop_changes))
       return check_own_operator(evaluation, "revoking " + entry.value, now_s);

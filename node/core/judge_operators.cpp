@@ -22,7 +22,7 @@ class AnyKey final : public statement::People {
 
   std::optional<std::string> person_of(const ssh::PublicKey& key) const override {
     if (auto person = policy_.person_of(key)) return person;
-    if (const auto person = own_.person_of(key)) return *person + std::string(of_node_toml);
+    if (const auto person = own_.person_of(key)) return node_toml_name(*person);
     return key.fingerprint();
   }
 
@@ -43,7 +43,7 @@ bool RequestValidator::is_for_operators(statement::Kind kind) const {
 
 bool RequestValidator::is_operator(const std::string& person) const {
   if (!config_.follow) return false;
-  if (!person.ends_with(of_node_toml)) return policy_.is_in_group(person, changes::operators_group);
+  if (!is_node_toml_name(person)) return policy_.is_in_group(person, changes::operators_group);
   return config_.people.has_role(person.substr(0, person.find(' ')), config::PersonRole::operator_);
 }
 

@@ -72,8 +72,7 @@ bool PendingRequests::is_administrator(const ssh::PublicKey& key) const {
 
 bool PendingRequests::is_operator(const ssh::PublicKey& key) const {
   return validator_.is_operator(policy_.person_of(key).value_or("")) ||
-         validator_.is_operator(config_.people.person_of(key).value_or("") +
-                                std::string(of_node_toml));
+         validator_.is_operator(node_toml_name(config_.people.person_of(key).value_or("")));
 }
 
 // Selects the approvals that count here or at another operator's node, one per person. Storing any
@@ -110,8 +109,7 @@ Result<std::vector<StoredApproval>> PendingRequests::valid_approvals(const Store
   std::vector<StoredApproval> still_valid;
   for (const StoredApproval& approval : pending.approvals) {
     // Only administrators and operators can approve under a name that is not in the policy.
-    const bool is_as_administrator =
-        pending.profile.empty() || approval.person.ends_with(of_node_toml);
+    const bool is_as_administrator = pending.profile.empty() || is_node_toml_name(approval.person);
     const bool is_known = is_as_administrator
                               ? is_administrator(approval.key) || is_operator(approval.key)
                               : policy_.person_of(approval.key) == approval.person;
