@@ -15,7 +15,6 @@ class Quorate < Formula
   depends_on "libsodium"
   depends_on macos: :sonoma
   depends_on "openssl@3"
-  depends_on "prometheus-cpp"
   depends_on "protobuf"
   depends_on "simdjson"
   depends_on "tomlplusplus"

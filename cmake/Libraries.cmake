@@ -39,7 +39,6 @@ quorate_cmake_package(CURL 7.85 libcurl4-openssl-dev)
 quorate_cmake_package(nlohmann_json 3.11 nlohmann-json3-dev)
 quorate_cmake_package(OpenSSL 3.0 libssl-dev)
 quorate_pkg_config(idn2 libidn2 2.3 libidn2-dev)
-quorate_pkg_config(prometheus prometheus-cpp-core 1.0 prometheus-cpp-dev)
 quorate_pkg_config(sodium libsodium 1.0.18 libsodium-dev)
 quorate_cmake_package(simdjson 3.0 libsimdjson-dev)
 

@@ -6,7 +6,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/text/settings.h"
+#include "platform/text/metrics_writer.h"
 #include "proto/statement/kinds.h"
 #include "proto/statement/request.h"
 #include "proto/statement/x509.h"
@@ -14,7 +14,6 @@
 namespace quorate::revocation {
 namespace {
 
-using settings::in_quotes;  // escapes printable text as Prometheus labels require
 using statement::RevocationType;
 
 std::string requester_in(const ledger::Verdict& verdict, const FindText& text) {
@@ -224,27 +223,26 @@ Result<std::string> inventory_metrics(const Listing& listing, std::uint64_t now_
     if (std::pair(!ca.is_confirmed, ca.ends_s) < std::pair(!first.is_confirmed, first.ends_s))
       first = ca;
   }
-  const auto series = [&](const std::string& metric, std::uint64_t InventoryEntry::* time) {
-    std::string out = "# TYPE " + metric + " gauge\n";
+  text::MetricsWriter writer;
+  const auto add_gauges = [&](std::uint64_t InventoryEntry::* time) {
     for (const auto& [use, certificate] : newest) {
-      out += metric + "{root=" + in_quotes(certificate.root) +
-             ",kind=" + in_quotes(name(use.first)) + ",name=" + in_quotes(use.second) +
-             ",who=" + in_quotes(certificate.who.empty() ? "" : certificate.who.front()) + "} " +
-             std::to_string(certificate.*time) + "\n";
+      writer.gauge({{"root", certificate.root},
+                    {"kind", std::string(name(use.first))},
+                    {"name", use.second},
+                    {"who", certificate.who.empty() ? "" : certificate.who.front()}},
+                   static_cast<double>(certificate.*time));
     }
-    return out;
   };
-  return "# HELP quorate_issued_certificate_start_seconds When the newest living certificate for a "
-         "server's name began, in unix time\n" +
-         series("quorate_issued_certificate_start_seconds", &InventoryEntry::begins_s) +
-         "# HELP quorate_issued_certificate_end_seconds When the newest living certificate for a "
-         "server's name ends, in unix time\n" +
-         series("quorate_issued_certificate_end_seconds", &InventoryEntry::ends_s) +
-         "# HELP quorate_issued_certificates_complete Whether enough ledgers were read to have "
-         "found every certificate\n"
-         "# TYPE quorate_issued_certificates_complete gauge\n"
-         "quorate_issued_certificates_complete " +
-         (listing.gaps.empty() ? "1\n" : "0\n");
+  writer.begin("quorate_issued_certificate_start_seconds", text::MetricType::gauge,
+               "When the newest living certificate for a server's name began, in unix time");
+  add_gauges(&InventoryEntry::begins_s);
+  writer.begin("quorate_issued_certificate_end_seconds", text::MetricType::gauge,
+               "When the newest living certificate for a server's name ends, in unix time");
+  add_gauges(&InventoryEntry::ends_s);
+  writer.begin("quorate_issued_certificates_complete", text::MetricType::gauge,
+               "Whether enough ledgers were read to have found every certificate");
+  writer.gauge({}, listing.gaps.empty() ? 1 : 0);
+  return writer.text();
 }
 
 }  // namespace quorate::revocation

@@ -2,6 +2,6 @@
 # every error names file, line and what was expected.
 quorate_module(platform/text
   SOURCES address.cpp calendar.cpp strings.cpp utf8.cpp
-  COLD display.cpp duration.cpp settings.cpp  # also keeps toml++ out of the prober
+  COLD display.cpp duration.cpp metrics_writer.cpp settings.cpp  # also keeps toml++ out of the prober
   PUBLIC quorate::crypto_base
   PRIVATE tomlplusplus::tomlplusplus)

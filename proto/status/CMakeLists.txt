@@ -3,4 +3,4 @@ quorate_module(proto/status
   SOURCES overview.cpp
   COLD metrics.cpp page.cpp root_life.cpp
   PUBLIC quorate::platform_text quorate::proto_ceremony quorate::proto_wire quorate::proto_x509
-  PRIVATE quorate::crypto_rsa quorate::proto_statement PkgConfig::prometheus sodium)
+  PRIVATE quorate::crypto_rsa quorate::proto_statement sodium)

@@ -1,7 +1,6 @@
 // The same overview for Prometheus, in its text format. docs/reference/metrics.md lists the names,
 // and which of them are worth waking somebody for. Counted are decisions, by their stable codes;
-// nobody's name is a label, nor anything that a stranger may choose. What they are made of is kept
-// in overview.h, and gathered in overview.h.
+// nobody's name is a label, nor anything that a stranger may choose.
 
 #pragma once
 

@@ -15,12 +15,13 @@ Names that end in `_total` are counters, and the others gauges unless noted. A m
 [stable codes](codes.md) and the names of nodes, replicas, releases, roots, profiles, requesters and certified servers.
 An outsider can't choose their values. Each metric's labels stand in parentheses."""
 
+WRITTEN = r'writer\.begin\( ?"(\w+)", (?:text::)?MetricType::\w+, "([^"]+)"'
 # The title, the file, the prefix of its names, and a pattern for a name and its help text.
 SOURCES = (
-    ("Nodes, gateways and clients", "proto/status/metrics.cpp", "", r'families\.begin\( ?"(\w+)", MetricType::\w+, "([^"]+)"'),
+    ("Nodes, gateways and clients", "proto/status/metrics.cpp", "", WRITTEN),
     ("A node's storage", "node/server/status_page.cpp", "", r'\bgauge\( ?"(\w+)", "([^"]+)"'),
     ("ACME front ends", "client/acme/status.cpp", "quorate_acme_", r'begin_figure\( ?extras, "(\w+)", "([^"]+)"'),
-    ("Written by quorate certs --metrics", "client/revocation/inventory.cpp", "", r"# HELP (\w+) (.+?)\\n"),
+    ("Written by quorate certs --metrics", "client/revocation/inventory.cpp", "", WRITTEN),
 )
 
 # What somebody who writes a query must know beyond the help text.
@@ -61,8 +62,7 @@ def read_source(file: pathlib.Path, prefix: str, pattern: str) -> list[Metric]:
         text = " ".join(re.sub(r'"\n\s*"', "", text).split())
         parts = re.split(pattern, text)
         for name, help_text, rest in zip(parts[1::3], parts[2::3], parts[3::3]):
-            is_printed = f'"{name}", &' in text  # without the Prometheus library
-            labels = re.findall(r'"[{,](\w+)="', rest) if is_printed else re.findall(r'(?:\{|\}, )\{"(\w+)",', rest)
+            labels = re.findall(r'(?:\{|\}, )\{"(\w+)",', rest)
             metrics.append(Metric(prefix + name, help_text, list(dict.fromkeys(labels))))
     return metrics
 
