@@ -118,7 +118,7 @@ Reply Engine::update_account(const Post& post) {
   Account account = *post.account;
   QUORATE_TRY(account.contacts, contacts_in(post.payload, account.contacts));
   QUORATE_TRY(const std::string status, text_member(post.payload, "status"));
-  account.is_deactivated = status == "deactivated";
+  account.is_deactivated = status == front_end::name(ObjectStatus::deactivated);
   if (account.is_deactivated) {
     store_.end_orders_of(account.id, orders_ended_reason("the account was deactivated"));
     log(Log::Level::info, "account " + acme::thumb(account.id) + " is deactivated");

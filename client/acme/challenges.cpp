@@ -290,7 +290,7 @@ Reply Engine::serve_authorization(const Post& post, const PathParts& path) {
     return answer_challenge(post, order, index, *method);
   }
   QUORATE_TRY(const std::string status, text_member(post.payload, "status"));
-  if (status == "deactivated") {
+  if (status == front_end::name(ObjectStatus::deactivated)) {
     deactivate(order, index);
   } else if (!status.empty()) {
     return malformed("`status` can only be set to `deactivated`");

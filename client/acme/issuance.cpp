@@ -67,8 +67,8 @@ CertificateRow certificate_to_be(const StoredOrder& order, const Root& root,
 }  // namespace
 
 Reply Engine::finalize(const Post& post, StoredOrder order) {
-  const std::string_view state = order.status(now_.unix_s);
-  if (state == "processing" || state == "valid") {
+  const ObjectStatus state = order.status(now_.unix_s);
+  if (state == ObjectStatus::processing || state == ObjectStatus::valid) {
     // A client whose connection broke sends the same CSR again.
     const auto again = acme::check_finalize(order.order, post.key.jwk(), post.jws.text);
     if (again && order.row.serial ==
@@ -77,7 +77,8 @@ Reply Engine::finalize(const Post& post, StoredOrder order) {
       return documents().order(order);
     }
   }
-  if (state != "ready") return refuse("orderNotReady", 403, "the order is " + std::string(state));
+  if (state != ObjectStatus::ready)
+    return refuse("orderNotReady", 403, "the order is " + std::string(name(state)));
   QUORATE_TRY(Issuance issuance, prepare_issuance(order, post.key.jwk(), post.jws.text));
   QUORATE_CHECK(charge(certificates_, post, "certificates"));
   order.row.state = State::processing;

@@ -18,21 +18,21 @@ Result<ValidationResults> decode_results(ByteView bytes) {
   return results;
 }
 
-std::string_view authorization_status(State state, bool has_ended) {
+ObjectStatus authorization_status(State state, bool has_ended) {
   switch (state) {
     case State::pending:
-    case State::processing: return has_ended ? "expired" : "pending";
-    case State::valid: return has_ended ? "expired" : "valid";
-    case State::invalid: return "invalid";
-    case State::deactivated: return "deactivated";
+    case State::processing: return has_ended ? ObjectStatus::expired : ObjectStatus::pending;
+    case State::valid: return has_ended ? ObjectStatus::expired : ObjectStatus::valid;
+    case State::invalid: return ObjectStatus::invalid;
+    case State::deactivated: return ObjectStatus::deactivated;
   }
-  return "invalid";
+  return ObjectStatus::invalid;
 }
 
-std::string_view challenge_status(const AuthorizationRow& row, acme::Method method) {
-  if (row.method != static_cast<std::uint8_t>(method)) return "pending";
-  if (row.state == State::processing) return "processing";
-  return row.validated_s != 0 ? "valid" : "invalid";
+ObjectStatus challenge_status(const AuthorizationRow& row, acme::Method method) {
+  if (row.method != static_cast<std::uint8_t>(method)) return ObjectStatus::pending;
+  if (row.state == State::processing) return ObjectStatus::processing;
+  return row.validated_s != 0 ? ObjectStatus::valid : ObjectStatus::invalid;
 }
 
 // Clients look for the text that they sent, with its capitals.
@@ -47,7 +47,7 @@ std::string spelt_as_sent(const OrderRow& order, const x509::Name& name) {
 http::Answer answer_to_poll(const Json& body) {
   http::Answer answer = json_answer(200, body);
   const Json& status = body["status"];
-  if (status == "pending" || status == "processing")
+  if (status == name(ObjectStatus::pending) || status == name(ObjectStatus::processing))
     answer.headers.emplace_back("Retry-After", "1");
   return answer;
 }
@@ -87,14 +87,14 @@ std::optional<StoredOrder> load_order(Store& store, const Id& id) {
   return StoredOrder{*std::move(row), *std::move(order), std::move(authorizations)};
 }
 
-std::string_view StoredOrder::status(std::uint64_t now_s) const {
-  if (row.state == State::valid) return "valid";
-  if (row.state == State::processing) return "processing";
-  if (row.state != State::pending || now_s >= row.ends_s) return "invalid";
+ObjectStatus StoredOrder::status(std::uint64_t now_s) const {
+  if (row.state == State::valid) return ObjectStatus::valid;
+  if (row.state == State::processing) return ObjectStatus::processing;
+  if (row.state != State::pending || now_s >= row.ends_s) return ObjectStatus::invalid;
   const bool is_ready = std::all_of(
       authorizations.begin(), authorizations.end(),
       [](const AuthorizationRow& authorization) { return authorization.state == State::valid; });
-  return is_ready ? "ready" : "pending";
+  return is_ready ? ObjectStatus::ready : ObjectStatus::pending;
 }
 
 std::vector<OrderValidation> StoredOrder::witnesses() const {
@@ -139,7 +139,7 @@ std::string Documents::authorization_url(const StoredOrder& order, std::size_t i
 http::Answer Documents::order(const StoredOrder& order) const {
   const std::string id = acme::id_text(order.row.id);
   Json body = stored_json(order.row.echo);
-  body["status"] = order.status(now_s);
+  body["status"] = front_end::name(order.status(now_s));
   body["expires"] = text::rfc3339(order.row.ends_s);
   body["profile"] = order.row.profile;
   body["identifiers"] = stored_json(order.row.identifiers);
@@ -160,19 +160,20 @@ http::Answer Documents::order(const StoredOrder& order) const {
 Json Documents::challenge_object(const StoredOrder& order, std::size_t index,
                                  acme::Method method) const {
   const AuthorizationRow& row = order.authorizations[index];
-  const std::string_view status = challenge_status(row, method);
+  const ObjectStatus status = challenge_status(row, method);
   Json body = {{"type", acme::name(method)},
                {"url", url + "/chall/" + acme::id_text(order.row.id) + "/" + std::to_string(index) +
                            "/" + std::string(acme::name(method))},
-               {"status", status}};
+               {"status", front_end::name(status)}};
   if (method == acme::Method::dns_persist_01) {
     body["issuer-domain-names"] = Json::array({identity});
     body["accounturi"] = url + "/acct/" + acme::thumb(order.order.terms.account);
   }
   // Also where it has no use: Ansible and Ruby's client fail on any challenge without one.
   body["token"] = acme::token(order.row.id, index);
-  if (status == "valid") body["validated"] = text::rfc3339(row.validated_s);
-  if (status == "invalid" && !row.problem.empty()) body["error"] = stored_json(row.problem);
+  if (status == ObjectStatus::valid) body["validated"] = text::rfc3339(row.validated_s);
+  if (status == ObjectStatus::invalid && !row.problem.empty())
+    body["error"] = stored_json(row.problem);
   return body;
 }
 
@@ -186,10 +187,11 @@ http::Answer Documents::challenge(const StoredOrder& order, std::size_t index,
 http::Answer Documents::authorization(const StoredOrder& order, std::size_t index) const {
   const AuthorizationRow& row = order.authorizations[index];
   const x509::Name& name = order.order.terms.names[index];
-  Json body = {{"status", authorization_status(row.state, now_s >= order.row.ends_s)},
-               {"expires", text::rfc3339(order.row.ends_s)},
-               {"identifier", identifier_of(name)},
-               {"challenges", Json::array()}};
+  Json body = {
+      {"status", front_end::name(authorization_status(row.state, now_s >= order.row.ends_s))},
+      {"expires", text::rfc3339(order.row.ends_s)},
+      {"identifier", identifier_of(name)},
+      {"challenges", Json::array()}};
   body["identifier"]["value"] =
       spelt_as_sent(order.row, name).substr(acme::is_wildcard(name) ? 2 : 0);
   if (acme::is_wildcard(name)) body["wildcard"] = true;

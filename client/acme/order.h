@@ -4,9 +4,13 @@
 
 #include "client/acme/problem.h"
 #include "client/acme/store.h"
+#include "crypto/base/open_enum.h"
 #include "proto/acme/evidence.h"
 
 namespace quorate::front_end {
+
+// The `status` of an order, authorization or challenge (RFC 8555, section 7.1.6).
+QUORATE_NAMED_ENUM(ObjectStatus, pending, ready, processing, valid, invalid, expired, deactivated);
 
 // Of nodes that each demand so many witnesses: how many it takes until `threshold` of them sign.
 // None where they are too few to say.
@@ -29,7 +33,7 @@ struct StoredOrder {
   std::vector<AuthorizationRow> authorizations;  // one for each name
 
   // `pending`, `ready`, `processing`, `valid`, `invalid`
-  std::string_view status(std::uint64_t now_s) const;
+  ObjectStatus status(std::uint64_t now_s) const;
   // The nodes that stamped it, and saw each name that is valid.
   std::vector<OrderValidation> witnesses() const;
   bool offers(std::size_t index, acme::Method method) const;

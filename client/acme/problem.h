@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/acme/core.h"
+#include "crypto/base/refusal_class.h"
 
 namespace quorate::front_end {
 
@@ -42,6 +43,9 @@ Problem problem_of(const std::vector<NodeFailure>& nodes, Phase phase,
                    std::string_view others_message = {});
 
 // By evidence or policy: the node has judged the request, and would say the same again.
-constexpr bool is_validation_refusal(std::uint32_t code) { return code >= 200 && code < 400; }
+constexpr bool is_validation_refusal(std::uint32_t code) {
+  return refusal_class(code) == RefusalClass::identity ||
+         refusal_class(code) == RefusalClass::policy;
+}
 
 }  // namespace quorate::front_end

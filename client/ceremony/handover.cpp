@@ -178,7 +178,7 @@ Carried carry_handover(home::Nodes& nodes, const home::QuorumSnapshot& survey,
     const home::RootAtNode* own = snapshot.root(root.root_id());
     if (own == nullptr || !snapshot.has_revocation) continue;
     givers.push_back(snapshot.node);
-    if (own->handovers.empty() || own->state == "retired") continue;
+    if (own->handovers.empty() || own->state == wire::RootState::retired) continue;
     waiters.push_back({snapshot.node, own->handovers});
     waiters.back().pending.resize(std::min(own->handovers.size(), most_of_a_node));
   }
@@ -236,8 +236,9 @@ std::vector<HandoverObstacle> try_notes(home::Nodes& nodes, const home::QuorumSn
     if (!note) continue;
     const HandoverNote& stored_note = notes.emplace(identity, *std::move(note)).first->second;
     const home::RootAtNode* root = survey.find(identity)->root(base.root_id());
-    const bool has_share = root != nullptr && root->record == base &&
-                           (root->state == "active" || root->state == "retiring");
+    const bool has_share =
+        root != nullptr && root->record == base &&
+        (root->state == wire::RootState::active || root->state == wire::RootState::retiring);
     if (has_share) of_base.push_back(&stored_note);
   }
 

@@ -35,6 +35,7 @@
 #include "crypto/base/result.h"
 #include "proto/ceremony/blame.h"
 #include "proto/ceremony/transcript.h"
+#include "proto/wire/states.h"
 
 namespace quorate::ceremony {
 
@@ -65,7 +66,7 @@ struct KnownArrived {  // the answer to Fetch; lists may be incomplete or empty
 };
 struct StateArrived {
   Identifier member;
-  std::string state;
+  OpenEnum<wire::CeremonyState> state;
 };
 struct Refused {
   Identifier member;

@@ -165,14 +165,17 @@ void Leader::on(const StateArrived& event) {
   if (member == nullptr || !member->asked) return;
   const Step step = *std::exchange(member->asked, std::nullopt);
   if (step == Step::activate) {
-    if (event.state == (member->receives ? "active" : "removed")) {
+    if (event.state ==
+        (member->receives ? wire::CeremonyState::active : wire::CeremonyState::removed)) {
       member->is_active = true;
       if (member->conduct != ParticipantStatus::guilty) member->conduct = ParticipantStatus::fine;
       return;
     }
-    is_spoiled_ = is_spoiled_ || (member->receives && event.state == "superseded");
-    fail_in(*member, step, ParticipantStatus::refused,
-            {Code::message_differs, "is in state " + fit_to_show(event.state) + ", not active"});
+    is_spoiled_ =
+        is_spoiled_ || (member->receives && event.state == wire::CeremonyState::superseded);
+    fail_in(
+        *member, step, ParticipantStatus::refused,
+        {Code::message_differs, "is in state " + fit_to_show(event.state.text()) + ", not active"});
   } else if (step == Step::check) {
     member->checked = member->checking;
   } else if (step == Step::hello && !member->receives) {

@@ -121,7 +121,7 @@ CommandResult<agent::JobEnd> run_job(Client& client, const AgentJobs& /*jobs*/,
 agent::JobEnd failed_job(const CommandError& problem) {
   agent::JobEnd end{agent::Ending::refused, printable(problem.what)};
   if (problem.exit == Exit::too_few) end.ending = agent::Ending::unreachable;
-  if (problem.code == "pending") end.ending = agent::Ending::pending;
+  if (problem.code == CommandCode::pending) end.ending = agent::Ending::pending;
   for (const NodeOutcome& node : problem.nodes) {
     end.words += "\n  " + printable(node.node + "  " + formatted(node));
   }

@@ -29,10 +29,9 @@ Exit exit_of_pull(const PullReport& report) {
   Exit exit = report.has_failed_to_index ? Exit::usage : Exit::done;
   for (const PulledNode& node : report.nodes) {
     if (!node.problem) continue;
-    const bool is_away = node.is_locked || node.problem->code == name(Code::unreachable) ||
-                         node.problem->code == name(Code::timed_out);
-    if (!is_away)
-      return node.problem->code == name(Code::configuration) ? Exit::usage : Exit::refused;
+    const bool is_away = node.is_locked || node.problem->code == Code::unreachable ||
+                         node.problem->code == Code::timed_out;
+    if (!is_away) return node.problem->code == Code::configuration ? Exit::usage : Exit::refused;
     // A retired node need not answer, but nobody has asked it where its copy is locked.
     if (!node.is_retired || node.is_locked) exit = Exit::too_few;
   }

@@ -67,7 +67,8 @@ CommandError incomplete_listing(const std::vector<revocation::Gap>& gaps) {
   for (const revocation::Gap& gap : gaps) whys.push_back(gap.why);
   const bool lacks_ledgers =
       std::ranges::any_of(gaps, [](const revocation::Gap& gap) { return !gap.missing.empty(); });
-  return {Exit::too_few, "too_few_ledgers", "this list may be incomplete: " + joined(whys, "; "),
+  return {Exit::too_few, CommandCode::too_few_ledgers,
+          "this list may be incomplete: " + joined(whys, "; "),
           lacks_ledgers
               ? "nodes give their ledgers only to clients with the role auditor; `quorate "
                 "doctor` shows this client's roles, and which nodes are down"

@@ -150,7 +150,7 @@ std::string padded(std::string_view text, std::size_t width) {
 }
 
 Json json_of(const NodeOutcome& node) {
-  Json json = {{"name", node.node}, {"code", node.code}, {"reason", node.reason}};
+  Json json = {{"name", node.node}, {"code", node.code.text()}, {"reason", node.reason}};
   if (node.verdict) json["verdict"] = json_of(*node.verdict);
   if (!node.evidence.empty()) json["evidence"] = node.evidence;
   return json;
@@ -159,7 +159,7 @@ Json json_of(const NodeOutcome& node) {
 Json json_of(const CommandError& problem) {
   Json nodes = Json::array();
   for (const NodeOutcome& node : problem.nodes) nodes.push_back(json_of(node));
-  Json error = {{"code", problem.code},
+  Json error = {{"code", problem.code.text()},
                 {"exit", static_cast<int>(problem.exit)},
                 {"message", problem.what},
                 {"next", problem.next},

@@ -85,14 +85,13 @@ int run_cosign_plugin(const std::vector<std::string>& arguments) {
       return static_cast<int>(Exit::internal);
     return static_cast<int>(response->contains("errorMessage") ? Exit::refused : Exit::done);
   }
-  if (std::ranges::count(response.error().nodes, name(Code::profile_unknown), &NodeOutcome::code) >
-      0)
+  if (std::ranges::count(response.error().nodes, Code::profile_unknown, &NodeOutcome::code) > 0)
     response.error().next = "name the profile in the variable QUORATE_PROFILE";
   console.failed(response.error());
   const CommandError error = with_reason_first(std::move(response).error());
-  console.line(
-      {{"errorMessage",
-        error.what.starts_with(error.code) ? error.what : error.code + ": " + error.what}});
+  console.line({{"errorMessage", error.what.starts_with(error.code.text())
+                                     ? error.what
+                                     : error.code.text() + ": " + error.what}});
   return static_cast<int>(error.exit);
 }
 

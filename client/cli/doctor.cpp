@@ -34,7 +34,7 @@ Json json_of_checks(const std::vector<status::Check>& checks) {
   Json problems = Json::array();
   for (const status::Check& check : checks) {
     all.push_back({{"level", name(check.level)},
-                   {"code", check.code},
+                   {"code", check.code.text()},
                    {"text", check.what},
                    {"next", check.next},
                    {"who", check.who}});

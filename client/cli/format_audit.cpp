@@ -402,7 +402,7 @@ Json json_of(const PullReport& report) {
                  {"new", node.grown},   {"cosigned_by", node.cosigned_by},
                  {"notes", node.notes}, {"trouble", nullptr}};
     if (node.problem) {
-      json["trouble"] = {{"code", node.problem->code}, {"reason", node.problem->reason}};
+      json["trouble"] = {{"code", node.problem->code.text()}, {"reason", node.problem->reason}};
     }
     nodes.push_back(std::move(json));
   }

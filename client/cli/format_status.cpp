@@ -136,7 +136,7 @@ std::string format_faults(const StatusReport& report) {
     if (node.is_without_root || node.rejects_client) continue;
     if (!node.is_reachable) {
       out += "  " + node.name + " does not answer: " + node.problem + "\n";
-    } else if (node.custody_state != "ready") {
+    } else if (node.custody_state != wire::custody_ready) {
       out += "  " + node.name + " has no keys available: " + node.custody_state + "\n";
     }
   }
@@ -175,7 +175,7 @@ Json documents_json(const wire::Health& node_health) {
 Json faults_json(const NodeStatus& node) {
   Json out = Json::array();
   for (const wire::HealthFault& fault : node.faults) {
-    out.push_back({{"code", fault.code},
+    out.push_back({{"code", fault.code.text()},
                    {"root", fault.root},
                    {"refuses", fault.refuses},
                    {"text", fault.words}});
@@ -187,7 +187,7 @@ Json replicas_json(const NodeStatus& node) {
   Json out = Json::array();
   for (const wire::ReplicaHealth& replica : status::replicas_of(node.health)) {
     out.push_back({{"name", replica.name},
-                   {"state", replica.state},
+                   {"state", replica.state.text()},
                    {"release", replica.release},
                    {"heard", replica.heard_s},
                    {"answered", replica.is_self}});
@@ -227,7 +227,8 @@ Json lifecycle_json(const status::Lifecycle& lifecycle) {
     missing.push_back(member.node);
   Json notices = Json::array();
   for (const status::Notice& notice : lifecycle.notices) {
-    notices.push_back({{"code", notice.code}, {"node", notice.node}, {"text", notice.words}});
+    notices.push_back(
+        {{"code", notice.code.text()}, {"node", notice.node}, {"text", notice.words}});
   }
   const auto or_null = [](std::uint64_t value) { return value == 0 ? Json() : Json(value); };
   return {{"state", status::name(lifecycle.state)},
@@ -321,7 +322,8 @@ std::string format_roots(const StatusReport& report) {
     out += format_successors(root, report.now_s);
     for (const status::Notice& notice : root.life.notices) {
       // Both stand at the top.
-      if (notice.weight == status::Weight::alarm || notice.code == "older_release") continue;
+      if (notice.weight == status::Weight::alarm || notice.code == wire::FaultCode::older_release)
+        continue;
       out += "    " + notice.words + "\n";
     }
   }

@@ -207,7 +207,8 @@ CommandResult<Exit> run_approve_all(const ApprovalParams& params, const Common& 
     worst = std::max(worst.value_or(Exit::done), exit ? *exit : exit.error().exit);
   }));
   if (worst) return *worst;
-  return rejection("not_waiting", "no change, revocation, bundle or ceremony waits for you",
+  return rejection(CommandCode::not_waiting,
+                   "no change, revocation, bundle or ceremony waits for you",
                    "`quorate request list` shows all requests");
 }
 

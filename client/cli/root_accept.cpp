@@ -65,7 +65,8 @@ CommandResult<Exit> run_accept_all(const AcceptArguments& arguments, const Commo
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const std::vector<OperatorResult> results, accept_all_ceremonies(client, arguments));
   if (results.empty())
-    return rejection("not_waiting", "no reshare, deal or import waits at " + joined(common.nodes),
+    return rejection(CommandCode::not_waiting,
+                     "no reshare, deal or import waits at " + joined(common.nodes),
                      "`quorate status` shows the pending ceremonies");
   std::string text;
   Json ceremonies = Json::array();

@@ -19,11 +19,13 @@ Exit print_timed_refreshes(const Console& console, const std::vector<TimedRefres
   std::string text;
   Json roots = Json::array();
   for (const TimedRefresh& run : runs) {
-    text += padded(run.root, 12) + " " + padded(run.state, 10) + " " + run.reason + "\n";
-    roots.push_back({{"name", run.root}, {"state", run.state}, {"reason", run.reason}});
+    text += padded(run.root, 12) + " " + padded(name(run.state), 10) + " " + run.reason + "\n";
+    roots.push_back({{"name", run.root}, {"state", name(run.state)}, {"reason", run.reason}});
   }
   console.result(text, {{"roots", roots}});
-  return std::ranges::count(runs, "overdue", &TimedRefresh::state) > 0 ? Exit::too_few : Exit::done;
+  return std::ranges::count(runs, operations::RefreshState::overdue, &TimedRefresh::state) > 0
+             ? Exit::too_few
+             : Exit::done;
 }
 
 CommandResult<Exit> run_refresh(const RefreshArguments& arguments, const Common& common,

@@ -221,7 +221,7 @@ bool QuorumSnapshot::is_retired(const ceremony::EpochRecord& record) const {
   const auto says_so = [&](const ceremony::Member& member) {
     const NodeSnapshot* snapshot = find(member.identity);
     const RootAtNode* root = snapshot == nullptr ? nullptr : snapshot->root(record.root_id());
-    return root != nullptr && root->state == "retired";
+    return root != nullptr && root->state == wire::RootState::retired;
   };
   const auto retired = std::ranges::count_if(record.members.members, says_so);
   return retired >= record.members.threshold &&

@@ -18,6 +18,7 @@
 #include "proto/wire/forward.h"
 #include "proto/wire/messages.h"
 #include "proto/wire/pending_request.h"
+#include "proto/wire/states.h"
 
 namespace quorate::home {
 
@@ -94,7 +95,7 @@ class Nodes {  // NOLINT(cppcoreguidelines-special-member-functions): its heirs 
 
 struct RootAtNode {
   ceremony::EpochRecord record;
-  std::string state;  // as `Root` of proto/wire/quorate.proto has it
+  OpenEnum<wire::RootState> state;
   std::vector<ceremony::PendingHandOver> handovers;
 };
 

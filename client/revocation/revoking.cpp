@@ -32,7 +32,7 @@ Status check_is_in_epoch(const home::NodeSnapshot& response, const ceremony::Epo
   const home::RootAtNode* root = response.root(record.root_id());
   if (root == nullptr || root->record != record)
     return fail(Code::epoch_behind, "it is not in epoch " + std::to_string(record.members.epoch));
-  if (!root->handovers.empty() || root->state == name(Code::handover_pending))
+  if (!root->handovers.empty() || root->state == wire::RootState::handover_pending)
     return fail(Code::handover_pending, "it waits for a hand-over");
   return Done{};
 }
@@ -448,7 +448,8 @@ std::vector<UnpinnedRoot> unpinned_roots(const home::QuorumSnapshot& snapshot,
   std::map<statement::RootId, std::set<ed25519::Point>> members;
   for (const home::NodeSnapshot& response : snapshot.nodes) {
     for (const home::RootAtNode& root : response.roots) {
-      if (root.state == "retired" || root.record.members.find(response.node.identity) == nullptr)
+      if (root.state == wire::RootState::retired ||
+          root.record.members.find(response.node.identity) == nullptr)
         continue;
       const statement::RootId id = root.record.root_id();
       members[id].insert(response.node.identity);

@@ -91,7 +91,8 @@ Result<ceremony::Event> decode_ceremony(frost::Identifier member, const Answer& 
     QUORATE_TRY(encoding::Signed message, wire::decode(ceremony.message()));
     return ceremony::MessageArrived{member, std::move(message)};
   }
-  return ceremony::StateArrived{member, printable(ceremony.state())};
+  return ceremony::StateArrived{
+      member, OpenEnum<wire::CeremonyState>::from_text(printable(ceremony.state()))};
 }
 
 void put(google::protobuf::RepeatedPtrField<wire::v1::Signed>& field,

@@ -18,7 +18,7 @@ std::optional<ceremony::Id> ceremony_of(const wire::v1::Answer& answer, const Li
   const Result<Description> description = decode(answer.description(), link.node());
   if (!description) return std::nullopt;
   for (const DescribedCeremony& described : description->ceremonies) {
-    if (described.state == "active" && described.proposal.root == record.root) {
+    if (described.state == wire::CeremonyState::active && described.proposal.root == record.root) {
       return ceremony::id(described.proposal);
     }
   }

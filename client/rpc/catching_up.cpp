@@ -121,22 +121,24 @@ signing::NodeEpochState standing_of(const Description& description,
   for (const DescribedRoot& own : description.roots) {
     if (own.record.root != root.root) continue;
     if (is_same_root(own.record, root)) state.record = own.record;
-    if (!state.record || own.state == "retired") state.takes_certificates = false;
+    if (!state.record || own.state == wire::RootState::retired) state.takes_certificates = false;
     state.forgotten_epoch = own.life.forgotten_epoch;
     break;
   }
   for (const DescribedCeremony& described : description.ceremonies) {
-    if (described.state == "confirmed" && described.proposal.root == root.root &&
+    if (described.state == wire::CeremonyState::confirmed && described.proposal.root == root.root &&
         described.proposal.target.epoch == state.forgotten_epoch) {
       state.forgotten_epoch = 0;  // that was another certificate of this number
     }
     const bool is_first =
         described.proposal.makes_key() || described.proposal.kind == ceremony::Kind::import;
-    const bool has_confirmed = described.state == "confirmed" || described.state == "spoiled";
+    const bool has_confirmed = described.state == wire::CeremonyState::confirmed ||
+                               described.state == wire::CeremonyState::spoiled;
     if (is_first && has_confirmed && !state.record && described.proposal.root == root.root)
       state.confirmed_first.push_back(described.proposal.target);
-    const bool is_open = described.state == "hello_sent" || described.state == "dealt" ||
-                         described.state == "confirmed";
+    const bool is_open = described.state == wire::CeremonyState::hello_sent ||
+                         described.state == wire::CeremonyState::dealt ||
+                         described.state == wire::CeremonyState::confirmed;
     if (!is_open || described.proposal.kind != ceremony::Kind::reshare ||
         !check(described.proposal))
       continue;

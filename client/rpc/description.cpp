@@ -107,8 +107,9 @@ Result<Description> decode_to_show(const wire::v1::Description& message,
     Bytes bytes = wire::copied(root.record());
     QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(bytes));
     QUORATE_TRY(ceremony::RootLifecycle lifecycle, wire::decode(root));
-    out.roots.push_back(
-        {std::move(bytes), std::move(record), printable(root.state()), std::move(lifecycle)});
+    out.roots.push_back({std::move(bytes), std::move(record),
+                         OpenEnum<wire::RootState>::from_text(printable(root.state())),
+                         std::move(lifecycle)});
   }
   out.features.insert(message.features().begin(), message.features().end());
   QUORATE_TRY(out.health, wire::decode(message.health()));
@@ -125,7 +126,8 @@ Result<Description> decode_to_show(const wire::v1::Description& message,
   for (const wire::v1::Ceremony& open : message.ceremonies()) {
     Bytes bytes = wire::copied(open.proposal());
     QUORATE_TRY(ceremony::Proposal proposal, ceremony::decode_proposal(bytes));
-    out.ceremonies.push_back({std::move(bytes), std::move(proposal), printable(open.state())});
+    out.ceremonies.push_back({std::move(bytes), std::move(proposal),
+                              OpenEnum<wire::CeremonyState>::from_text(printable(open.state()))});
   }
   return out;
 }

@@ -17,6 +17,7 @@
 #include "proto/encoding/protocol.h"
 #include "proto/wire/details.h"
 #include "proto/wire/health.h"
+#include "proto/wire/states.h"
 
 namespace quorate::rpc {
 
@@ -57,16 +58,14 @@ Result<AccessConstraints> decode(const wire::v1::AccessTerms& message);
 struct DescribedRoot {
   Bytes bytes;  // of the record
   ceremony::EpochRecord record;
-  // active | retiring | retired | removed | handover_pending | share_missing | rolled_back; or
-  // words
-  std::string state;
+  OpenEnum<wire::RootState> state;
   ceremony::RootLifecycle life{};
 };
 
 struct DescribedCeremony {
   Bytes bytes;  // of the proposal
   ceremony::Proposal proposal;
-  std::string state;  // hello_sent | dealt | confirmed | active | aborted | spoiled | superseded
+  OpenEnum<wire::CeremonyState> state;
 };
 
 // Texts are the node's own words: printable ASCII, whatever it sent.

@@ -78,7 +78,8 @@ void RosterUpdater::on_description(NodeConnections& quorum, const Link& link,
   std::vector<EncodedRoot>& roots = undecoded_[identity];
   roots.clear();
   for (const wire::v1::Root& root : message.roots())
-    roots.push_back({wire::copied(root.record()), root.state() == "retired"});
+    roots.push_back(
+        {wire::copied(root.record()), root.state() == wire::name(wire::RootState::retired)});
   auto report = std::ranges::find(heard_, identity, &home::NodeRosterView::node);
   if (report == heard_.end()) report = heard_.insert(report, home::NodeRosterView{identity});
   if (!take_cards_of(*report, *cards)) return;

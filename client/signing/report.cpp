@@ -5,6 +5,7 @@
 #include "client/signing/recording.h"
 #include "crypto/base/code.h"
 #include "crypto/base/printable.h"
+#include "crypto/base/refusal_class.h"
 #include "proto/ledger/salted_hash.h"
 
 namespace quorate::signing {
@@ -139,7 +140,9 @@ namespace {
 
 // Returns whether a refusal with this code must match its verdict's code. That applies to decisions
 // on the request's form (1xx), its evidence (2xx) and policy (3xx).
-bool is_recorded(std::uint32_t code) { return code >= 100 && code < 400; }
+bool is_recorded(std::uint32_t code) {
+  return refusal_class(code) != RefusalClass::none && !is_about_node(refusal_class(code));
+}
 
 // Describes how a refusal differs from its verdict, or returns an empty string if they agree. The
 // verdict holds only a salted hash of the reason. Comparing the two detects a node that tells the

@@ -54,14 +54,15 @@ std::string edit_command(const FileFacts& file) { return "$EDITOR " + shell_argu
 void check_identity(const Facts& facts, Checks& out) {
   const FileFacts& file = facts.identity;
   if (!file.is_there) {
-    out.push_back({Level::problem, "no_identity",
+    out.push_back({Level::problem, CheckCode::no_identity,
                    "the home has no identity.key, by which the nodes know this computer",
                    "quorate join " + own_name(facts), you});
   } else if ((file.mode & others_use) != 0) {
-    out.push_back({Level::problem, "identity_mode", "other users have access to " + file.path,
+    out.push_back({Level::problem, CheckCode::identity_mode,
+                   "other users have access to " + file.path,
                    "chmod 600 " + shell_argument(file.path), you});
   } else if (!file.problem.empty()) {
-    out.push_back({Level::problem, "identity_unusable",
+    out.push_back({Level::problem, CheckCode::identity_unusable,
                    file.problem + "; with a new one, the operators must admit this computer again",
                    "mv " + shell_argument(file.path) + " " + shell_argument(file.path + ".old") +
                        " && quorate join " + own_name(facts),
@@ -74,20 +75,20 @@ void check_key(const Facts& facts, Checks& out) {
   const std::string choose = "quorate defaults key=~/.ssh/id_ed25519";
   if (key.path.empty()) {
     if (is_guest(facts)) return;
-    out.push_back(
-        {Level::note, "no_key", "the home names no key, so each request needs --key", choose, you});
+    out.push_back({Level::note, CheckCode::no_key,
+                   "the home names no key, so each request needs --key", choose, you});
   } else if (!key.is_there) {
-    out.push_back({Level::problem, "key_missing",
+    out.push_back({Level::problem, CheckCode::key_missing,
                    "the home's key " + key.path +
                        " is not there; restore it, or name the one that you use (an administrator "
                        "also sets admin_key)",
                    "quorate defaults key=FILE", you});
   } else if ((key.mode & others_use) != 0 && !key.path.ends_with(".pub")) {
-    out.push_back({Level::problem, "key_mode",
+    out.push_back({Level::problem, CheckCode::key_mode,
                    "other users have access to " + key.path + ", so ssh-keygen refuses to use it",
                    "chmod 600 " + shell_argument(key.path), you});
   } else {
-    out.push_back({Level::ok, "key", "the key is " + key.path});
+    out.push_back({Level::ok, PassedCheck::key, "the key is " + key.path});
   }
 }
 
@@ -98,8 +99,7 @@ constexpr const char* set_clock = "sudo timedatectl set-ntp true";
 std::string read_log(const std::string& node) { return "journalctl -e -u quorate-node@" + node; }
 
 // A problem of a client that `nodes` don't know, with the command that admits it.
-Check not_admitted(const Facts& facts, const NodeList& nodes, const char* code,
-                   std::string message) {
+Check not_admitted(const Facts& facts, const NodeList& nodes, CheckCode code, std::string message) {
   if (facts.has_link)
     return {Level::problem, code, std::move(message),
             "quorate admit " + own_name(facts) + ".card --group GROUP",
@@ -127,57 +127,60 @@ void check_node(const NodeStatus& node, Checks& out) {
   const std::string& name = node.name;
   const std::string owner = operators_of({name});
   if (node.is_rewritten) {
-    out.push_back({Level::problem, "ledger_rewritten",
+    out.push_back({Level::problem, Code::ledger_rewritten,
                    "the ledger of " + name + " was cut or rewritten: " + node.ledger_problem,
                    "quorate audit pull", "an auditor"});
   } else if (!node.ledger_problem.empty()) {
-    out.push_back({Level::problem, "ledger_invalid",
+    out.push_back({Level::problem, CheckCode::ledger_invalid,
                    "the ledger of " + name + ": " + node.ledger_problem, "quorate audit pull",
                    "an auditor"});
   }
   if (!node.blames.empty()) {
-    out.push_back({Level::problem, "node_lied", name + " has signed a wrong partial signature",
-                   "quorate blame list", you});
+    out.push_back({Level::problem, CheckCode::node_lied,
+                   name + " has signed a wrong partial signature", "quorate blame list", you});
   }
   if (node.is_without_root) {
     if (node.is_reachable) return;
-    out.push_back({Level::note, "node_without_root",
+    out.push_back({Level::note, CheckCode::node_without_root,
                    name + " belongs to no root, and is not needed", "quorate roster remove " + name,
                    you});
     return;
   }
   if (!node.is_reachable && !node.rejects_client) {
-    out.push_back({Level::problem, "node_unreachable", name + " does not answer: " + node.problem,
+    out.push_back({Level::problem, CheckCode::node_unreachable,
+                   name + " does not answer: " + node.problem,
                    "systemctl status quorate-node@" + name, owner});
   }
   if (!node.is_reachable) return;
-  if (node.custody_state != "ready") {
-    out.push_back({Level::problem, "custody",
+  if (node.custody_state != wire::custody_ready) {
+    out.push_back({Level::problem, CheckCode::custody,
                    name + " has no keys available: " + node.custody_state, read_log(name), owner});
   }
   if (!node.policy_trouble.empty()) {
-    out.push_back({Level::problem, "policy_not_loaded",
+    out.push_back({Level::problem, CheckCode::policy_not_loaded,
                    name + " could not load its newer files: " + node.policy_trouble,
                    "quorate-node check " + folder_of({name}), owner});
   }
   for (const wire::HealthFault& fault : node.faults) {
-    const std::string& code = fault.code;
-    if (is_of_dates(fault) || code == wire::clock_off) continue;  // they have checks of their own
+    const wire::HealthCode& code = fault.code;
+    if (is_of_dates(fault) || code == wire::FaultCode::clock_off)
+      continue;  // they have checks of their own
     Check check{Level::problem, code, name + ": " + fault.words, read_log(name), owner};
-    if (code == "older_release") {
+    if (code == wire::FaultCode::older_release) {
       check.next = "sudo apt install --only-upgrade quorate-node";
-    } else if (code == wire::disk_unwritable) {
+    } else if (code == wire::FaultCode::disk_unwritable) {
       check.next = "df -h " + folder_of({name});
-    } else if (code == quorate::name(Code::ledger_unavailable)) {
+    } else if (code == Code::ledger_unavailable) {
       check.next = "quorate-node ledger verify " + folder_of({name});
-    } else if (code == wire::restart_needed) {
+    } else if (code == wire::FaultCode::restart_needed) {
       check.next = "sudo systemctl restart quorate-node@" + name;
-    } else if (code == wire::database_unavailable || code == wire::settings_differ) {
+    } else if (code == wire::FaultCode::database_unavailable ||
+               code == wire::FaultCode::settings_differ) {
       check.next = "quorate-node check " + folder_of({name});
-    } else if (code == wire::database_rolled_back || code == wire::proofs_missing ||
-               code == wire::replica_down) {
+    } else if (code == wire::FaultCode::database_rolled_back ||
+               code == wire::FaultCode::proofs_missing || code == wire::FaultCode::replica_down) {
       check.next = "quorate-node database status " + folder_of({name});
-    } else if (code == "no_profile" || code == "no_crl_profile") {
+    } else if (code == wire::FaultCode::no_profile || code == wire::FaultCode::no_crl_profile) {
       check.next = "quorate-node policy check " + folder_of({name});
     }
     out.push_back(std::move(check));
@@ -193,8 +196,11 @@ std::string rights_of(const wire::Caller& caller) {
 
 Check advice_on(const Difference& difference, const Facts& facts) {
   const std::string folder = folder_of({difference.node});
-  Check check{Level::problem, std::string(name(difference.of)) + "_differs", formatted(difference),
-              "quorate-node people " + folder, operators_of({difference.node})};
+  Check check{Level::problem,
+              difference.of == Difference::Of::group ? CheckCode::group_differs
+                                                     : CheckCode::profile_differs,
+              formatted(difference), "quorate-node people " + folder,
+              operators_of({difference.node})};
   if (difference.of == Difference::Of::profile || difference.how != Difference::How::differs) {
     check.what += "; compare with a copy of the policy of " + difference.from.front();
     check.next = "quorate-node policy diff " + folder + " POLICY-OF-" + difference.from.front();
@@ -250,12 +256,13 @@ void check_members(const StatusReport& report, Checks& out) {
     if (!root.life.is_in_use()) continue;
     for (const MemberStatus& member : root.members) {
       const bool has_notice = std::ranges::any_of(root.life.notices, [&](const Notice& notice) {
-        return notice.node == member.name && notice.code == member.problem;
+        return notice.node == member.name && notice.code.text() == member.problem;
       });
       const auto node = std::ranges::find(report.nodes, member.name, &status::NodeStatus::name);
       const bool is_fault =
           node != report.nodes.end() &&
-          std::ranges::count(node->faults, member.problem, &wire::HealthFault::code) > 0;
+          std::ranges::count(node->faults, wire::HealthCode::from_text(member.problem),
+                             &wire::HealthFault::code) > 0;
       if (!member.is_asked) {
         unknown.insert(member.name);
       } else if (!member.is_usable && !member.is_node_at_fault && !has_notice && !is_fault) {
@@ -264,13 +271,13 @@ void check_members(const StatusReport& report, Checks& out) {
     }
   }
   if (!unknown.empty()) {
-    out.push_back({Level::problem, "roster_lacks_member",
+    out.push_back({Level::problem, CheckCode::roster_lacks_member,
                    "the roster lacks members of roots: " + joined(unknown) +
                        "; their operators print their cards with `quorate-node card DIR`",
                    "quorate roster add NODE.card", you});
   }
   for (const auto& [cause, roots] : unusable) {
-    out.push_back({Level::problem, "member_unusable",
+    out.push_back({Level::problem, CheckCode::member_unusable,
                    cause.first + " can't sign with " + roots_named(roots) + ": " + cause.second,
                    "journalctl -e -u quorate-node@" + cause.first, operators_of({cause.first})});
   }
@@ -278,10 +285,12 @@ void check_members(const StatusReport& report, Checks& out) {
 
 // A revocation explains why nodes no longer know somebody, and admitting them again would not help.
 void put_revocation_first(Checks& checks) {
-  const auto is_revocation = [](const Check& check) { return check.code == "trial_own_key"; };
+  const auto is_revocation = [](const Check& check) {
+    return check.code == NoticeCode::trial_own_key;
+  };
   if (std::ranges::any_of(checks, is_revocation)) {
     std::erase_if(checks, [](const Check& check) {
-      return check.code == "client_unknown" || check.code == "client_is_guest";
+      return check.code == CheckCode::client_unknown || check.code == CheckCode::client_is_guest;
     });
   }
   std::stable_partition(checks.begin(), checks.end(), is_revocation);
@@ -298,12 +307,12 @@ void check_independence(const StatusReport& report, Checks& out) {
   }
   for (const auto& [name, nodes] : by_operator) {
     if (nodes.size() < 2) continue;
-    out.push_back({Level::note, "same_operator",
+    out.push_back({Level::note, CheckCode::same_operator,
                    enumerated(nodes, " and ") + " have the same operator, " + printable(name) +
                        ", who can use all of their shares"});
   }
   if (!in_software.empty()) {
-    out.push_back({Level::note, "software_custody",
+    out.push_back({Level::note, CheckCode::software_custody,
                    "the keys of " + enumerated(in_software, " and ") +
                        " are in SoftHSM or a file: a copy of a node's disk has its shares"});
   }
@@ -313,23 +322,24 @@ Check advice_on_trial(const std::string& root, const Notice& notice) {
   Check check{notice.weight == status::Weight::note ? Level::note : Level::problem, notice.code,
               "root " + root + ": " + notice.words, "quorate-node policy check DIR",
               "each operator"};
-  if (notice.code == "trial_administrators") {
+  if (notice.code == NoticeCode::trial_administrators) {
     check.next = "quorate-node admit DIR NAME --role administrator --role operator";
-  } else if (notice.code == "trial_skipped" || notice.code == "trial_operators") {
+  } else if (notice.code == NoticeCode::trial_skipped ||
+             notice.code == NoticeCode::trial_operators) {
     check.next = check.who = "";
-  } else if (notice.code == "trial_following") {
+  } else if (notice.code == NoticeCode::trial_following) {
     check.next = "quorate-node follow DIR OWN.card OTHER.card ...";
     check.who = "their operators";
-  } else if (notice.code == "trial_governing") {
+  } else if (notice.code == NoticeCode::trial_governing) {
     check.next = "quorate root reshare " + root + " --threshold T --members A,B,...";
     check.who = "an operator";
-  } else if (notice.code == "trial_holders") {
+  } else if (notice.code == NoticeCode::trial_holders) {
     check.next = "quorate revoke --renew";
     check.who = administrator;
-  } else if (notice.code == "trial_own_key") {
+  } else if (notice.code == NoticeCode::trial_own_key) {
     check = {Level::problem, notice.code, "you or your key are revoked: " + notice.words,
              "quorate revoke --list", you};
-  } else if (notice.code == "trial_renewal") {
+  } else if (notice.code == NoticeCode::trial_renewal) {
     check.next = "quorate revoke --renew && quorate krl make";
     check.who = you;
   }
@@ -338,8 +348,9 @@ Check advice_on_trial(const std::string& root, const Notice& notice) {
 
 // Where nodes share their people and policy, an edit of one node's files would only hide those.
 void advise_operators(Checks& checks) {
-  constexpr std::array of_a_lagging_node = {"client_unknown",  "client_is_guest", "group_differs",
-                                            "policies_differ", "profile_differs", "roles_differ"};
+  constexpr std::array of_a_lagging_node = {CheckCode::client_unknown,  CheckCode::client_is_guest,
+                                            CheckCode::group_differs,   CheckCode::policies_differ,
+                                            CheckCode::profile_differs, CheckCode::roles_differ};
   for (Check& check : checks) {
     if (check.next.empty()) continue;
     if (check.who == administrator) check.who = "an operator";
@@ -349,14 +360,15 @@ void advise_operators(Checks& checks) {
                    "after that is in a node's own files";
       check.next = "quorate people";
       check.who = "an operator";
-    } else if (check.code == "ceremony_waits") {
+    } else if (check.code == CheckCode::ceremony_waits) {
       check.next = "quorate approve --all";
-    } else if (check.code == "key_unknown") {
+    } else if (check.code == Code::key_unknown) {
       check = {check.level, check.code, check.what, "quorate admit CARD --add", "an operator"};
-    } else if (check.code == "trial_signing" && check.level == Level::note) {
+    } else if (check.code == NoticeCode::trial_signing && check.level == Level::note) {
       check = {check.level, check.code, check.what, "quorate admit CARD --group GROUP",
                "an operator (for servers: `quorate invite`)"};
-    } else if (check.code == "trial_signing" || check.code == "trial_revoking") {
+    } else if (check.code == NoticeCode::trial_signing ||
+               check.code == NoticeCode::trial_revoking) {
       check = {check.level, check.code, check.what, "quorate policy show", "an operator"};
     }
   }
@@ -365,19 +377,19 @@ void advise_operators(Checks& checks) {
 void check_notices(const RootStatus& root, std::uint64_t now_s, Checks& out) {
   const std::string& name = root.record.root;
   for (const Notice& notice : root.life.notices) {
-    if (notice.code.starts_with(trial_prefix)) {
+    if (is_trial(notice)) {
       out.push_back(advice_on_trial(name, notice));
       continue;
     }
     if (notice.weight == status::Weight::note) continue;
-    const bool is_decided = notice.code == "drill" || notice.code == "retiring";
-    const bool is_far_off = notice.code == "few_reshares_left" ||
-                            (notice.code == "certificate_ends" &&
+    const bool is_decided = notice.code == NoticeCode::drill || notice.code == NoticeCode::retiring;
+    const bool is_far_off = notice.code == NoticeCode::few_reshares_left ||
+                            (notice.code == NoticeCode::certificate_ends &&
                              root.life.certificate_until_s > now_s + certificate_urgent_s);
     Check check{is_decided || is_far_off ? Level::note : Level::problem, notice.code,
                 "root " + name + ": " + notice.words, command_in(notice.words, "quorate status"),
                 administrator};
-    if (notice.code == "shares_old") check.next = "quorate root refresh " + name;
+    if (notice.code == NoticeCode::shares_old) check.next = "quorate root refresh " + name;
     if (is_decided) check.next = check.who = "";
     out.push_back(std::move(check));
   }
@@ -392,7 +404,7 @@ void check_waiting(const StatusReport& report, Checks& out) {
       ceremonies.push_back(unaccepted.what + " of " + unaccepted.root);
       until_s = std::min(until_s, unaccepted.until_s);
     }
-    out.push_back({Level::problem, "ceremony_waits",
+    out.push_back({Level::problem, CheckCode::ceremony_waits,
                    "waiting at " + node.name + " until " + ceremony::format_minute(until_s) + ": " +
                        joined(ceremonies),
                    "quorate-node accept " + folder_of({node.name}) + " --all --key KEY",
@@ -416,22 +428,23 @@ void check_spare_nodes(const StatusReport& report, Checks& out) {
   }
   const std::string afterwards = "you, once the problems above are fixed";
   if (!down.empty()) {
-    out.push_back({Level::problem, "root_cannot_sign",
+    out.push_back({Level::problem, CheckCode::root_cannot_sign,
                    "too few nodes are left to sign with " + roots_named(down), "quorate status",
                    afterwards});
   }
   if (!worn.empty()) {
-    out.push_back({Level::problem, "no_spare_node",
+    out.push_back({Level::problem, CheckCode::no_spare_node,
                    "no spare node is left for " + roots_named(worn), "quorate status", afterwards});
   }
   if (!by_design.empty()) {
-    out.push_back({Level::note, "needs_all_members",
+    out.push_back({Level::note, CheckCode::needs_all_members,
                    "every member is needed to sign with " + roots_named(by_design) +
                        ": there is no spare node",
                    "quorate root reshare --help", administrator});
   }
   if (!sound.empty())
-    out.push_back({Level::ok, "roots", "there is a spare node for " + roots_named(sound)});
+    out.push_back(
+        {Level::ok, PassedCheck::roots, "there is a spare node for " + roots_named(sound)});
 }
 
 void check_default_roots(const Facts& facts, Checks& out) {
@@ -440,7 +453,7 @@ void check_default_roots(const Facts& facts, Checks& out) {
     return node.shows_roots() || node.is_without_root;
   });
   if (report.roots.empty() && is_all_seen) {
-    out.push_back({Level::problem, "no_roots", "the quorum has no root yet",
+    out.push_back({Level::problem, CheckCode::no_roots, "the quorum has no root yet",
                    "quorate setup roots --domain DOMAIN", administrator});
     return;
   }
@@ -450,7 +463,7 @@ void check_default_roots(const Facts& facts, Checks& out) {
     });
     const bool is_known = root != report.roots.end();
     if (is_known ? root->life.is_in_use() : !is_all_seen) continue;
-    out.push_back({Level::problem, "default_root",
+    out.push_back({Level::problem, CheckCode::default_root,
                    "the default " + chosen.key + " is " + chosen.root +
                        (is_known ? ", which is " + formatted(root->life.state)
                                  : ", and there is no such root"),
@@ -460,14 +473,14 @@ void check_default_roots(const Facts& facts, Checks& out) {
 
 Check advice_on_date(const wire::HealthFault& fault) {
   Check check{Level::problem, fault.code, fault.words, "quorate revoke --renew", administrator};
-  if (fault.code == "list_overdue" || fault.code == "list_ends") {
+  if (fault.code == wire::FaultCode::list_overdue || fault.code == wire::FaultCode::list_ends) {
     check.next =
         "sudo systemctl start quorate-renew.service && sudo systemctl enable --now "
         "quorate-renew.timer";
     check.who = "an administrator, on the timer's machine";
-  } else if (fault.code == "list_large") {
+  } else if (fault.code == wire::FaultCode::list_large) {
     check.next += " --batch";
-  } else if (fault.code.starts_with("bundle_")) {
+  } else if (fault.is_about_bundle()) {
     check.next = "quorate trust renew";
   }
   return check;
@@ -480,7 +493,7 @@ Check advice_on_date(const wire::HealthFault& fault) {
 void check_home(const Facts& facts, Checks& out) {
   const FileFacts& home = facts.home;
   if (!home.is_there) {
-    out.push_back({Level::problem, "no_home",
+    out.push_back({Level::problem, CheckCode::no_home,
                    (home.problem.empty() ? "there is no home at " + home.path : home.problem) +
                        "; ask an administrator for roster.toml",
                    "quorate join NAME --roster roster.toml", you});
@@ -489,40 +502,41 @@ void check_home(const Facts& facts, Checks& out) {
   const std::size_t before = out.size();
   if ((home.mode & others_write) != 0) {
     out.push_back(
-        {Level::problem, "home_mode",
+        {Level::problem, CheckCode::home_mode,
          "other users can change " + home.path + ", and so which nodes and roots you trust",
          "chmod 700 " + shell_argument(home.path), you});
   }
   if (!facts.defaults.problem.empty()) {
-    out.push_back({Level::problem, "defaults_invalid", facts.defaults.problem,
+    out.push_back({Level::problem, CheckCode::defaults_invalid, facts.defaults.problem,
                    edit_command(facts.defaults), you});
   }
   if (!facts.roster.is_there) {
-    out.push_back({Level::problem, "no_roster",
+    out.push_back({Level::problem, CheckCode::no_roster,
                    "the home has no roster.toml, so no node can be asked; an administrator has one",
                    "quorate roster add --whole roster.toml", you});
   } else if (!facts.roster.problem.empty()) {
-    out.push_back(
-        {Level::problem, "roster_invalid", facts.roster.problem, edit_command(facts.roster), you});
+    out.push_back({Level::problem, CheckCode::roster_invalid, facts.roster.problem,
+                   edit_command(facts.roster), you});
   }
   check_identity(facts, out);
   for (const std::string& line : facts.damaged_copies)
-    out.push_back(
-        {Level::problem, "copy_damaged", line, "quorate audit pull", "you, after moving it away"});
+    out.push_back({Level::problem, CheckCode::copy_damaged, line, "quorate audit pull",
+                   "you, after moving it away"});
   if (!facts.failure.empty())
-    out.push_back({Level::problem, "home_unusable", facts.failure, "quorate status", you});
-  if (out.size() == before) out.push_back({Level::ok, "home", "the home is " + home.path});
+    out.push_back({Level::problem, CheckCode::home_unusable, facts.failure, "quorate status", you});
+  if (out.size() == before)
+    out.push_back({Level::ok, PassedCheck::home, "the home is " + home.path});
   if (facts.defaults.problem.empty()) check_key(facts, out);
 }
 
 void check_units(const Facts& facts, Checks& out) {
   for (const std::string& unit : facts.stopped_units) {
-    out.push_back({Level::problem, "unit_stopped",
+    out.push_back({Level::problem, CheckCode::unit_stopped,
                    unit + " is enabled on this machine, but does not run",
                    "sudo systemctl start " + shell_argument(unit), you});
   }
   for (const std::string& unit : facts.failed_units) {
-    out.push_back({Level::problem, "unit_failed", unit + " has failed on this machine",
+    out.push_back({Level::problem, CheckCode::unit_failed, unit + " has failed on this machine",
                    "sudo journalctl -e -u " + shell_argument(unit), you});
   }
 }
@@ -536,20 +550,20 @@ void check_own_certificate(const Facts& facts, Checks& out) {
                               ceremony::format_minute(own.ends_s);
   const std::uint64_t lifetime_s = own.ends_s - std::min(own.ends_s, own.begins_s);
   if (own.is_of_host && (has_ended || own.ends_s - facts.now_s <= lifetime_s / 4)) {
-    out.push_back({Level::problem, "host_certificate_ends", message,
+    out.push_back({Level::problem, CheckCode::host_certificate_ends, message,
                    "quorate ssh-cert --host " + shell_argument(own.key), you});
   } else if (has_ended) {
     // A guest has nothing else.
-    out.push_back({is_guest(facts) ? Level::problem : Level::note, "certificate_ended", message,
-                   is_guest(facts) ? "quorate login" : "quorate ssh-cert", you});
+    out.push_back({is_guest(facts) ? Level::problem : Level::note, CheckCode::certificate_ended,
+                   message, is_guest(facts) ? "quorate login" : "quorate ssh-cert", you});
   } else if (!own.is_offered) {
     out.push_back(
-        {Level::note, "certificate_not_offered",
+        {Level::note, CheckCode::certificate_not_offered,
          message +
              ", but ssh's configuration names other keys; add it as an IdentityFile, or name it",
          "ssh -i " + shell_argument(own.key.substr(0, own.key.rfind(".pub"))) + " SERVER", you});
   } else {
-    out.push_back({Level::ok, "certificate",
+    out.push_back({Level::ok, PassedCheck::certificate,
                    message + (is_guest(facts) ? "; a guest can't check whether it is revoked"
                                               : "; this does not check whether it is revoked")});
   }
@@ -560,23 +574,26 @@ void check_own_certificate(const Facts& facts, Checks& out) {
 void check_clocks(const Facts& facts, Checks& out) {
   const std::size_t before = out.size();
   if (!facts.quorum->own_clock.empty())
-    out.push_back({Level::problem, "own_clock_off", facts.quorum->own_clock, set_clock, you});
+    out.push_back(
+        {Level::problem, CheckCode::own_clock_off, facts.quorum->own_clock, set_clock, you});
   bool is_compared = false;
   for (const NodeStatus& node : facts.quorum->nodes) {
     if (node.is_without_root) continue;
     is_compared = is_compared || node.health.time_s != 0;
-    const auto off = std::ranges::find(node.faults, wire::clock_off, &wire::HealthFault::code);
+    const auto off =
+        std::ranges::find(node.faults, wire::FaultCode::clock_off, &wire::HealthFault::code);
     if (off == node.faults.end()) continue;
     out.push_back({Level::problem, off->code, node.name + ": " + off->words, set_clock,
                    operators_of({node.name})});
   }
-  if (is_compared && out.size() == before) out.push_back({Level::ok, "clocks", "the clocks agree"});
+  if (is_compared && out.size() == before)
+    out.push_back({Level::ok, PassedCheck::clocks, "the clocks agree"});
 }
 
 void check_nodes(const Facts& facts, Checks& out) {
   const StatusReport& report = *facts.quorum;
   if (const NodeList nodes = report.turning_away(); !nodes.empty()) {
-    out.push_back(not_admitted(facts, nodes, "client_unknown",
+    out.push_back(not_admitted(facts, nodes, CheckCode::client_unknown,
                                enumerated(nodes, " and ") +
                                    (nodes.size() == 1 ? " doesn't" : " don't") +
                                    " know this computer yet" + send_card(facts)));
@@ -584,7 +601,7 @@ void check_nodes(const Facts& facts, Checks& out) {
   if (!report.old_roster.empty()) {
     // One node's word is no problem by itself, but it explains why others are gone.
     const bool all_answer = std::ranges::all_of(report.nodes, &NodeStatus::is_reachable);
-    out.push_back({all_answer ? Level::note : Level::problem, "roster_lacks_member",
+    out.push_back({all_answer ? Level::note : Level::problem, CheckCode::roster_lacks_member,
                    report.old_roster + "; save a new one as " + facts.roster.path,
                    "quorate roster show", administrator});
   }
@@ -595,7 +612,7 @@ void check_nodes(const Facts& facts, Checks& out) {
     if (node.is_reachable) answering.push_back(node.name);
   }
   if (!answering.empty())
-    out.push_back({Level::ok, "nodes", "these nodes answer: " + joined(answering)});
+    out.push_back({Level::ok, PassedCheck::nodes, "these nodes answer: " + joined(answering)});
 }
 
 void check_rights(const Facts& facts, Checks& out) {
@@ -620,14 +637,14 @@ void check_rights(const Facts& facts, Checks& out) {
   // Whoever joined under a name wants more than to log in.
   if (!taking_for_guest.empty() && (!roles.empty() || !facts.name.empty())) {
     out.push_back(
-        not_admitted(facts, taking_for_guest, "client_is_guest",
+        not_admitted(facts, taking_for_guest, CheckCode::client_is_guest,
                      "this computer is only a guest at " + joined(taking_for_guest) +
                          ", and may only log in there: those nodes don't know this computer yet" +
                          send_card(facts)));
   }
   if (!without_key.empty()) {
     out.push_back(
-        {Level::problem, "key_unknown",
+        {Level::problem, Code::key_unknown,
          "the key " + facts.key.path + " is not yours at " + joined(without_key) + send_card(facts),
          "quorate-node admit " + folder_of(without_key) + " " + own_name(facts) + ".card --add",
          operators_of(without_key)});
@@ -637,11 +654,12 @@ void check_rights(const Facts& facts, Checks& out) {
   for (const auto& [rights, nodes] : by_rights)
     parts.push_back("at " + joined(nodes) + " you are " + rights);
   if (roles.size() > 1) {
-    out.push_back({Level::problem, "roles_differ", "your roles differ: " + joined(parts, "; "),
+    out.push_back({Level::problem, CheckCode::roles_differ,
+                   "your roles differ: " + joined(parts, "; "),
                    "quorate-node admit DIR " + own_name(facts) + ".card --role ROLE",
                    "the operator of each node where a role is missing"});
   } else if (!parts.empty()) {
-    out.push_back({Level::ok, "rights", joined(parts, "; ")});
+    out.push_back({Level::ok, PassedCheck::rights, joined(parts, "; ")});
   }
 }
 
@@ -652,13 +670,15 @@ void check_policies(const Facts& facts, Checks& out) {
   if (report.has_unnamed_differences()) {
     std::vector<std::string> sides;
     for (const auto& [hash, nodes] : report.policies()) sides.push_back(joined(nodes));
-    out.push_back({report.may_differ_by_roots() ? Level::note : Level::problem, "policies_differ",
+    out.push_back({report.may_differ_by_roots() ? Level::note : Level::problem,
+                   CheckCode::policies_differ,
                    "the profiles of " + joined(sides, " differ from those of "),
                    "quorate-node policy diff POLICY-A POLICY-B", "the operators"});
   }
   if (report.do_policies_agree() &&
       std::ranges::count_if(report.nodes, &NodeStatus::shows_policy) > 1)
-    out.push_back({Level::ok, "policies", "the policies of the nodes that answer agree"});
+    out.push_back(
+        {Level::ok, PassedCheck::policies, "the policies of the nodes that answer agree"});
 }
 
 // The roots, their ceremonies, and what the timers keep fresh.
@@ -672,7 +692,7 @@ void check_roots(const Facts& facts, Checks& out) {
   if (report.turning_away().empty()) check_spare_nodes(report, out);
   check_default_roots(facts, out);
   for (const std::string& line : facts.expiring_keys) {
-    out.push_back({Level::problem, "key_expires", line,
+    out.push_back({Level::problem, CheckCode::key_expires, line,
                    command_in(line, "quorate root certify --help"), administrator});
   }
 }
@@ -689,8 +709,7 @@ void check_lists(const Facts& facts, Checks& out) {
       Check check = advice_on_date(fault);
       if (std::ranges::count(of_newest, fault.code, &wire::HealthFault::code) == 0) {
         check.what = node.name + ": " + check.what;
-        check.next =
-            fault.code.starts_with("list_") ? "quorate revoke --renew" : "quorate trust update";
+        check.next = fault.is_about_list() ? "quorate revoke --renew" : "quorate trust update";
         check.who = administrator;
       }
       out.push_back(std::move(check));
@@ -698,23 +717,23 @@ void check_lists(const Facts& facts, Checks& out) {
   }
   if (!reported.empty()) return;
   for (const wire::ListHealth& list : newest.lists) {
-    out.push_back({Level::ok, "list",
+    out.push_back({Level::ok, PassedCheck::list,
                    "the revocation list of " + list.root +
                        ", and the CRLs made from it, last until " +
                        ceremony::format_minute(list.next_update)});
   }
   if (newest.bundle_version != 0) {
     out.push_back(
-        {Level::ok, "bundle",
+        {Level::ok, PassedCheck::bundle,
          "the trust bundle lasts until " + ceremony::format_minute(newest.bundle_expires)});
   }
   const bool can_revoke = std::ranges::any_of(report.roots, [](const RootStatus& root) {
     return root.life.is_in_use() && root.record.purpose == "revocation";
   });
   if (can_revoke && newest.lists.empty()) {
-    out.push_back({Level::note, "no_list", "no revocation list was signed yet, so no timer runs",
-                   "sudo quorate setup timer --from " + shell_argument(facts.home.path),
-                   administrator});
+    out.push_back(
+        {Level::note, CheckCode::no_list, "no revocation list was signed yet, so no timer runs",
+         "sudo quorate setup timer --from " + shell_argument(facts.home.path), administrator});
   }
 }
 
@@ -728,8 +747,8 @@ std::string_view name(Level level) {
 }
 
 bool is_of_dates(const wire::HealthFault& fault) {
-  return fault.code.starts_with("list_") || fault.code == "bundle_ends" ||
-         fault.code == "bundle_expired";
+  return fault.is_about_list() || fault.code == wire::FaultCode::bundle_ends ||
+         fault.code == wire::FaultCode::bundle_expired;
 }
 
 std::string operators_of(const std::vector<std::string>& nodes) {
@@ -765,9 +784,9 @@ std::vector<Check> diagnose(const Facts& facts) {
   check_own_certificate(facts, checks);
   for (const std::string& warning : facts.weak_profiles)
     checks.push_back(
-        {Level::note, "few_can_revoke", warning, "quorate policy edit", "an operator"});
+        {Level::note, CheckCode::few_can_revoke, warning, "quorate policy edit", "an operator"});
   if (!facts.undecided.empty())
-    checks.push_back({Level::note, "proposal_waits",
+    checks.push_back({Level::note, CheckCode::proposal_waits,
                       "these proposals are not in force: " + joined(facts.undecided),
                       "quorate approve --all", "an operator other than the proposer"});
   if (facts.quorum && facts.quorum->shares_policy) advise_operators(checks);

@@ -70,9 +70,24 @@ struct Facts {
 enum class Level { problem, note, ok };
 std::string_view name(Level level);
 
+// The codes of problems and notes, which checks.toml explains.
+QUORATE_NAMED_ENUM(CheckCode, no_home, home_mode, home_unusable, copy_damaged, defaults_invalid,
+                   no_roster, roster_invalid, no_identity, identity_mode, identity_unusable, no_key,
+                   key_missing, key_mode, default_root, unit_stopped, unit_failed, own_clock_off,
+                   node_unreachable, node_without_root, node_lied, custody, policy_not_loaded,
+                   ledger_invalid, client_unknown, client_is_guest, roles_differ, group_differs,
+                   profile_differs, policies_differ, no_roots, roster_lacks_member, member_unusable,
+                   ceremony_waits, few_can_revoke, proposal_waits, root_cannot_sign, no_spare_node,
+                   needs_all_members, same_operator, software_custody, no_list, key_expires,
+                   host_certificate_ends, certificate_ended, certificate_not_offered);
+// The codes of checks with `Level::ok`.
+QUORATE_NAMED_ENUM(PassedCheck, key, home, certificate, clocks, nodes, rights, policies, roots,
+                   list, bundle);
+
 struct Check {
   Level level;
-  std::string code;  // stable: checks.toml
+  // A check that reports a notice or a node's fault has that one's code.
+  OpenEnum<CheckCode, PassedCheck, NoticeCode, wire::RootState, wire::FaultCode, Code> code;
   std::string what;
   std::string next = {};  // a command; every problem has one
   std::string who = {};   // who types it: `you`, `the operator of bravo`, `an administrator`

@@ -34,14 +34,14 @@ std::vector<wire::HealthFault> faults_seen(const rpc::Description& description,
   const std::uint64_t time_s = description.health.time_s;
   if (const std::string error = format_clock_error(time_s, agreed_s);
       time_s != 0 && !error.empty()) {
-    faults.insert(faults.begin(), {std::string(wire::clock_off), "",
+    faults.insert(faults.begin(), {wire::FaultCode::clock_off, "",
                                    "its clock is " + error +
                                        " the others, so it treats requests as expired or not yet "
                                        "valid: check `timedatectl` on its machine",
                                    true});
   }
   if (description.protocol < encoding::Protocol::v3) {
-    faults.push_back({"older_release", "",
+    faults.push_back({wire::FaultCode::older_release, "",
                       "of an older release, which may sign for revoked people after a reshare, and "
                       "does not report why it refuses: upgrade Quorate there"});
   }
@@ -74,7 +74,7 @@ NodeStatus node_status(const rpc::NodeDescription& answer, const SeenHeads& head
   if (description.details) node.caller = description.details->caller;
   node.faults = faults_seen(description, now_s);
   add_ledger(node, heads);
-  if (description.custody_state != "ready") node.problem = description.custody_state;
+  if (description.custody_state != wire::custody_ready) node.problem = description.custody_state;
   if (!node.ledger_problem.empty()) node.problem = node.ledger_problem;
   return node;
 }
@@ -88,15 +88,15 @@ std::string member_problem(const ceremony::EpochRecord& record,
   for (const rpc::DescribedRoot& root : description.roots) {
     if (root.record.root != record.root) continue;
     if (!is_same_root(root.record, record)) return "it describes another root of this name";
-    if (root.state != "active") return root.state;
+    if (root.state != wire::RootState::active) return root.state.text();
     const std::string epoch = "epoch " + std::to_string(root.record.members.epoch);
     if (is_newer(record, root.record)) return "it is behind, in " + epoch;
     if (root.record != record) return "it describes an " + epoch + " that too few nodes vouch for";
-    return description.custody_state == "ready" ? "" : description.custody_state;
+    return description.custody_state == wire::custody_ready ? "" : description.custody_state;
   }
   // A replica that has not read its database yet names no roots, and has lost none.
   const wire::HealthFault* const fault = wire::refusing(description.health.faults, "");
-  if (fault != nullptr && description.checkpoint.empty()) return fault->code;
+  if (fault != nullptr && description.checkpoint.empty()) return fault->code.text();
   return "it does not know this root";
 }
 
@@ -121,12 +121,12 @@ Holder holder_of(const ceremony::EpochRecord& record, const rpc::NodeDescription
 std::string fault_code(const StatusReport& report, const std::string& node, std::string_view root) {
   const auto found = std::ranges::find(report.nodes, node, &NodeStatus::name);
   const wire::HealthFault* const fault = wire::refusing(found->faults, root);
-  return fault == nullptr ? "" : fault->code;
+  return fault == nullptr ? "" : fault->code.text();
 }
 
 bool is_reported_for_all(const wire::Health& reported, const std::string& code) {
   const wire::HealthFault* const fault = wire::refusing(reported.faults, "");
-  return fault != nullptr && fault->code == code;
+  return fault != nullptr && fault->code.text() == code;
 }
 
 void add_successor(RootStatus& root, const rpc::NodeDescription& member) {
@@ -276,7 +276,7 @@ std::string name_of(const home::Roster& roster, const ed25519::Point& identity) 
 
 bool RootStatus::fails_a_trial() const {
   return std::ranges::any_of(life.notices, [](const Notice& notice) {
-    return notice.code.starts_with(trial_prefix) && notice.weight != Weight::note;
+    return is_trial(notice) && notice.weight != Weight::note;
   });
 }
 
@@ -403,7 +403,7 @@ std::string stale_roster_reason(
   for (const auto& [node, description] : answers) {
     if (!description) continue;
     for (const rpc::DescribedRoot& root : description->roots) {
-      if (root.state == "retired" || !is_wanted(root.record) ||
+      if (root.state == wire::RootState::retired || !is_wanted(root.record) ||
           std::ranges::none_of(root.record.members.members, is_unlisted))
         continue;
       return "this home's roster seems out of date: " + node.name + " says that the root " +
@@ -432,7 +432,7 @@ StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
       report.nodes.back().is_without_root = true;
       // Nobody brings it new lists and bundles, and it signs nothing by its old ones.
       std::erase_if(report.nodes.back().faults, [](const wire::HealthFault& fault) {
-        return fault.code.starts_with("list_") || fault.code.starts_with("bundle_");
+        return fault.is_about_list() || fault.is_about_bundle();
       });
     }
     const auto found = blames.find(answer.node.name);

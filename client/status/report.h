@@ -74,8 +74,8 @@ struct NamedSuccessor {
   std::vector<std::string> nodes;
 };
 
-// The codes of notices about what was tried without signing begin so.
-inline constexpr std::string_view trial_prefix = "trial_";
+// Whether the notice reports on a request that was tried without signing.
+inline bool is_trial(const Notice& notice) { return notice.code.text().starts_with("trial_"); }
 
 struct RootStatus {
   ceremony::EpochRecord record;

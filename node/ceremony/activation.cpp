@@ -6,6 +6,7 @@
 #include "crypto/base/probe.h"
 #include "proto/ceremony/handover.h"
 #include "proto/encoding/layout.h"
+#include "proto/wire/states.h"
 
 namespace quorate::node {
 
@@ -95,7 +96,8 @@ CeremonyReply Activation::on(const ceremony::call::Activate& call) {
   QUORATE_TRY(const std::optional<CeremonyRow> activated,
               store_.ceremonies().certified(first.transcript));
   if (activated && activated->id == certified.id)
-    return std::string(is_member ? "active" : "removed");
+    return std::string(
+        name(is_member ? wire::CeremonyState::active : wire::CeremonyState::removed));
   QUORATE_CHECK(check_is_for_own_root(certified));
   if (own != nullptr && !is_newer(certified.claimed, own->record)) return supersede(certified);
   // `write_handover()` records whether the node still had its share when the old epoch ended. A
@@ -132,7 +134,7 @@ CeremonyReply Activation::supersede(const Certified& certified) {
     QUORATE_TRY(const EpochRecord record, certified.verify());
     QUORATE_CHECK(context_.durably([&] { return write_skipped_handover(proposal, record); }));
   }
-  return std::string("superseded");
+  return std::string(name(wire::CeremonyState::superseded));
 }
 
 // Ensures that a root's name keeps its key, and that a key does not get a second name.
@@ -200,7 +202,7 @@ CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRo
   const Member* self = record.members.find(identity_.public_key());
   row.hello = certified.certificate.hellos[ceremony::position(record.members, self->index)];
   QUORATE_CHECK(context_.durably([&] { return write_epoch(certified, record, std::move(row)); }));
-  return std::string("active");
+  return std::string(name(wire::CeremonyState::active));
 }
 
 // Returns the member sets of which a threshold may remove this node from the root.
@@ -265,7 +267,7 @@ CeremonyReply Activation::give_share_up(const Certified& certified, CeremonyRow 
     return write_epoch(certified, record, std::move(row));
   };
   QUORATE_CHECK(context_.durably(writes));
-  return std::string("removed");
+  return std::string(name(wire::CeremonyState::removed));
 }
 
 // Makes the verified `record` the root's current epoch, and marks older shares for destruction.

@@ -6,6 +6,7 @@
 #include "crypto/base/probe.h"
 #include "proto/ceremony/blame.h"
 #include "proto/encoding/layout.h"
+#include "proto/wire/states.h"
 
 namespace quorate::node {
 
@@ -82,9 +83,11 @@ void Ceremonies::catch_up_with_token(std::uint64_t now_ms) {
 
 Result<std::string> Ceremonies::state_of(const CeremonyRow& row) {
   if (row.state != CeremonyState::confirmed) return std::string(name(row.state));
-  if (!row.candidate && roots_.find(row.root) != nullptr) return "superseded";
+  if (!row.candidate && roots_.find(row.root) != nullptr)
+    return std::string(name(wire::CeremonyState::superseded));
   QUORATE_TRY(const bool is_spoiled, store_.marks().has(store::Mark::spoiled, row.id));
-  return is_spoiled ? "spoiled" : "confirmed";
+  return std::string(
+      name(is_spoiled ? wire::CeremonyState::spoiled : wire::CeremonyState::confirmed));
 }
 
 Status Ceremonies::finish_handover(const store::HandOverRow& row,

@@ -163,13 +163,13 @@ std::uint64_t StoredRoot::refresh_due(std::uint64_t every_s, std::uint64_t now_s
                   timed_until > latest + ceremony::timed_refresh_window_s ? 0 : timed_until);
 }
 
-std::string_view name(StoredRoot::State state) {
+wire::RootState reported_state(StoredRoot::State state) {
   switch (state) {
-    case StoredRoot::State::active: return "active";
-    case StoredRoot::State::share_missing: return "share_missing";
-    case StoredRoot::State::rolled_back: return "rolled_back";
-    case StoredRoot::State::removed: return "removed";
-    case StoredRoot::State::retired: return "retired";
+    case StoredRoot::State::active: return wire::RootState::active;
+    case StoredRoot::State::share_missing: return wire::RootState::share_missing;
+    case StoredRoot::State::rolled_back: return wire::RootState::rolled_back;
+    case StoredRoot::State::removed: return wire::RootState::removed;
+    case StoredRoot::State::retired: return wire::RootState::retired;
   }
   QUORATE_INVARIANT(false);
 }

@@ -16,6 +16,7 @@
 #include "node/store/store.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/retirement.h"
+#include "proto/wire/states.h"
 
 namespace quorate::node {
 
@@ -70,7 +71,7 @@ struct StoredRoot {
   std::uint64_t refresh_due(std::uint64_t every_s, std::uint64_t now_s) const;
 };
 
-std::string_view name(StoredRoot::State state);
+wire::RootState reported_state(StoredRoot::State state);
 
 // Loads a root from the database. The state is never `rolled_back`, since only the token can reveal
 // that. Fails with `io`.

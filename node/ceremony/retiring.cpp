@@ -9,6 +9,7 @@
 
 #include "crypto/base/probe.h"
 #include "node/ceremony/ceremonies.h"
+#include "proto/wire/states.h"
 
 namespace quorate::node {
 
@@ -25,11 +26,13 @@ CeremonyReply Ceremonies::on(const ceremony::call::Retire& call) {
         encode(Retirement{action, retirement.root_id, retirement.from, retirement.until});
     return std::ranges::any_of(stored, [&](const auto& row) { return row.body == body; });
   };
-  if (is_stored(Retirement::What::take_back)) return std::string("taken_back");
+  if (is_stored(Retirement::What::take_back))
+    return std::string(name(wire::CeremonyState::taken_back));
   const bool came_by_handover = std::ranges::any_of(stored, [&](const auto& row) {
     return row.body == call.retirement && row.ends == ceremony::ends_on_confirmation;
   });
-  if (is_stored(retirement.what) && !came_by_handover) return std::string("taken");
+  if (is_stored(retirement.what) && !came_by_handover)
+    return std::string(name(wire::CeremonyState::taken));
   if (own.state == StoredRoot::State::retired) QUORATE_CHECK(own.check_share());
 
   const ceremony::Id id = ceremony::id(retirement);
@@ -74,7 +77,8 @@ CeremonyReply Ceremonies::on(const ceremony::call::Retire& call) {
     return context_.write_consents(id, own.record.members.epoch, consents);
   };
   QUORATE_CHECK(context_.durably(writes));
-  return std::string(takes_back ? "taken_back" : "taken");
+  return std::string(
+      name(takes_back ? wire::CeremonyState::taken_back : wire::CeremonyState::taken));
 }
 
 void Ceremonies::watch_clock(std::uint64_t wall_ms, std::int64_t monotonic_ms) {

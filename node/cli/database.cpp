@@ -180,21 +180,22 @@ std::string table_of(const Replicas& seen) {
 
 // The gravest thing that there is to do.
 std::string advice_for(const Replicas& seen, const std::string& directory) {
-  const auto has = [&](const char* state) {
+  const auto has = [&](wire::ReplicaState state) {
     return std::ranges::count(seen.all, state, &wire::ReplicaHealth::state) > 0;
   };
-  if (has("halted")) {
+  if (has(wire::ReplicaState::halted)) {
     return "The database lacks commits that a replica has acted on, so the node signs nothing. "
            "Bring back the\ndatabase that has them. That replica's log says what is missing.\n";
   }
-  if (has("silent")) {
+  if (has(wire::ReplicaState::silent)) {
     return "After each start of the database's server, and for each new replica, all wait for the "
            "silent ones.\nStart them. If one is gone for good: `quorate-node database accept " +
            directory + " NAME`.\n";
   }
-  if (has("other_settings"))
+  if (has(wire::ReplicaState::other_settings))
     return "Give all replicas the same policy and people, and reload each of them.\n";
-  if (has("clock_off")) return "Check `timedatectl` on that machine, and on the database's.\n";
+  if (has(wire::ReplicaState::clock_off))
+    return "Check `timedatectl` on that machine, and on the database's.\n";
   return "";
 }
 
@@ -260,7 +261,7 @@ Result<int> show_database(const Arguments& arguments) {
     nlohmann::json all = nlohmann::json::array();
     for (const wire::ReplicaHealth& replica : seen.all) {
       all.push_back({{"name", replica.name},
-                     {"state", replica.state},
+                     {"state", replica.state.text()},
                      {"release", replica.release},
                      {"heard", replica.heard_s}});
     }

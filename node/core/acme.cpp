@@ -135,7 +135,7 @@ void AcmeOrders::probed(std::uint64_t ticket, const Result<Bytes>& answer, const
 }
 
 std::optional<wire::HealthFault> AcmeOrders::fault_of_prober() const {
-  const std::string code(name(Code::prober_unavailable));
+  constexpr Code code = Code::prober_unavailable;
   if (config_.validation) {
     if (prober_) return std::nullopt;
     return wire::HealthFault{code, "",

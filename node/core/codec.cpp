@@ -185,7 +185,7 @@ void put(v1::Answer& answer, const Description& description) {
     v1::Root& line = *message.add_roots();
     line = wire::message_of(root.life);
     line.set_record(wire::field(root.record));
-    line.set_state(root.state);
+    line.set_state(root.state.text());
   }
   message.set_custody(description.custody);
   message.set_custody_state(description.custody_state);

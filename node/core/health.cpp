@@ -14,7 +14,7 @@ namespace {
 constexpr std::uint64_t refused_crl_shown_ms = 10 * limits::minute_ms;
 
 wire::HealthFault fault_of_disk(const std::string& reason) {
-  return {std::string(wire::disk_unwritable), "",
+  return {wire::FaultCode::disk_unwritable, "",
           reason +
               ", so it signs nothing: free some space or repair the disk (`df` on its machine); it "
               "resumes automatically",
@@ -22,7 +22,7 @@ wire::HealthFault fault_of_disk(const std::string& reason) {
 }
 
 wire::HealthFault fault_of_database(const std::string& reason, bool stops_signing = true) {
-  return {std::string(name(Code::ledger_unavailable)), "",
+  return {wire::FaultCode::ledger_unavailable, "",
           reason + (stops_signing ? ", so it signs nothing" : "") +
               ": stop it, and run `quorate-node ledger verify DIR`",
           stops_signing};
@@ -30,14 +30,14 @@ wire::HealthFault fault_of_database(const std::string& reason, bool stops_signin
 
 // The message omits the entries' names, because the status page requires no authentication.
 wire::HealthFault fault_of_changes(std::size_t count) {
-  return {"changes_not_applied", "",
+  return {wire::FaultCode::changes_not_applied, "",
           "it does not fully apply " + std::to_string(count) +
               " of the shared entries, because local files hide them or changes disagree: its log "
               "names them"};
 }
 
 wire::HealthFault fault_of_pinned_keys(const std::string& issuer, const std::string& node) {
-  return {"pinned_keys_stale", "",
+  return {wire::FaultCode::pinned_keys_stale, "",
           "it refused an ID token of issuer " + issuer +
               " whose key is not in its keys_file: if the provider has new keys, replace that "
               "file, and run `systemctl reload quorate-node@" +
@@ -52,7 +52,7 @@ wire::Health HealthCheck::report(const Now& now) {
   const std::string disk = database_.write_problem();
   if (!disk.empty()) out.faults.push_back(fault_of_disk(disk));
   if (const auto time = journal_.validation_time_ms(now.wall_ms); !time) {
-    out.faults.push_back({std::string(name(Code::clock_behind)), "",
+    out.faults.push_back({Code::clock_behind, "",
                           time.error().message +
                               "; if it is right now and was ahead before, start the node once with "
                               "`quorate-node run DIR --accept-clock`",
@@ -68,7 +68,7 @@ wire::Health HealthCheck::report(const Now& now) {
     out.faults.push_back(std::ranges::max_element(failed_calls_, {}, refuses)->second);
   }
   for (const std::string& failure : in_force_.failed_fetches(now)) {
-    out.faults.push_back({std::string(name(Code::provider_unavailable)), "",
+    out.faults.push_back({Code::provider_unavailable, "",
                           "it could not fetch an identity provider's keys (" + failure +
                               "): check that its machine reaches the [[issuer]] of policy.toml"});
   }
@@ -139,7 +139,7 @@ std::optional<wire::HealthFault> HealthCheck::fault_of_crl(const ceremony::Epoch
         return profile.applies_to_root(root) && profile.kind == statement::Kind::crl;
       });
   if (!has_profile) {
-    return wire::HealthFault{"no_crl_profile", root,
+    return wire::HealthFault{wire::FaultCode::no_crl_profile, root,
                              "its policy.toml allows no CRL of root " + root +
                                  ", so it can't help to revoke that root's certificates: add a "
                                  "[[profile]] with root = \"" +
@@ -151,7 +151,7 @@ std::optional<wire::HealthFault> HealthCheck::fault_of_crl(const ceremony::Epoch
     return std::nullopt;
   // Report only the code. The reason may name a person, and the status page requires no
   // authentication.
-  return wire::HealthFault{"crl_refused", root,
+  return wire::HealthFault{wire::FaultCode::crl_refused, root,
                            "it refused the last CRL of root " + root + " (" +
                                std::string(name(last->second.code)) +
                                "), so the CRL may lack certificates or expire: `quorate revoke "
@@ -170,7 +170,7 @@ std::optional<wire::HealthFault> HealthCheck::fault_of_root(const ceremony::Epoc
     needs_fresh_list = needs_fresh_list && profile.needs_fresh_list;
   }
   if (!has_profile) {
-    return wire::HealthFault{"no_profile", root,
+    return wire::HealthFault{wire::FaultCode::no_profile, root,
                              "its policy.toml has no profile for root " + root +
                                  ": add a [[profile]] with root = \"" + root +
                                  "\", and run `systemctl reload quorate-node@" + config_.name + "`",
@@ -178,7 +178,7 @@ std::optional<wire::HealthFault> HealthCheck::fault_of_root(const ceremony::Epoc
   }
   if (split != 0 && (fits_purpose(statement::Kind::access, record.purpose) ||
                      fits_purpose(statement::Kind::bundle, record.purpose))) {
-    return wire::HealthFault{"bundle_split", root,
+    return wire::HealthFault{wire::FaultCode::bundle_split, root,
                              "it holds two trust bundles of version " + std::to_string(split) +
                                  ", so it signs nothing with root " + root +
                                  ": find out which is right, stop it, and see `quorate-node bundle "
@@ -186,7 +186,7 @@ std::optional<wire::HealthFault> HealthCheck::fault_of_root(const ceremony::Epoc
                              true};
   }
   if (!is_list_stale || !needs_fresh_list) return std::nullopt;
-  return wire::HealthFault{"needs_fresh_list", root,
+  return wire::HealthFault{wire::FaultCode::needs_fresh_list, root,
                            "its revocation list is overdue, and every profile of root " + root +
                                " needs a fresh one: run `quorate revoke --renew`",
                            true};

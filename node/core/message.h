@@ -29,6 +29,7 @@
 #include "proto/wire/messages.h"
 #include "proto/wire/pending_request.h"
 #include "proto/wire/refusal.h"
+#include "proto/wire/states.h"
 #include "proto/x509/chain.h"
 
 namespace quorate::node {
@@ -151,9 +152,7 @@ struct CertificateLine {
 };
 struct RootLine {
   Bytes record;
-  // `state` is the name of a `StoredRoot::State`, "retiring", "handover_pending", or the reason why
-  // the share cannot be unsealed.
-  std::string state;
+  OpenEnum<wire::RootState> state;
   ceremony::RootLifecycle life{};
   // `ending` and `certificates` are set only for X.509 roots, with `Describe::with_certificates`.
   x509::Ending ending{};

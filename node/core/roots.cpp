@@ -161,13 +161,13 @@ void Roots::note_client(const ClientCall& incoming, const Now& now) {
 }
 
 RootLine Roots::line_of(const Root& root, std::uint64_t now_s) const {
-  RootLine line{ceremony::encode(root.record), std::string(name(root.state)), root.life};
+  RootLine line{ceremony::encode(root.record), reported_state(root.state), root.life};
   const auto* in_force = root.turned_off_by(now_s);
   if (root.state == Root::State::active) {
     const std::string problem = root.share ? custody_.share_problem(root.share->key()) : "";
-    if (in_force != nullptr) line.state = "retiring";
-    if (!root.life.handovers.empty()) line.state = name(Code::handover_pending);
-    if (!problem.empty()) line.state = problem;
+    if (in_force != nullptr) line.state = wire::RootState::retiring;
+    if (!root.life.handovers.empty()) line.state = wire::RootState::handover_pending;
+    if (!problem.empty()) line.state = OpenEnum<wire::RootState>::from_text(problem);
   }
   line.life.refresh_due = root.refresh_due(config_.refresh_every_s, now_s);
 
@@ -216,8 +216,7 @@ std::vector<wire::HealthFault> Roots::faults_of_shares() const {
       if (!problem.empty()) usable = fail(Code::custody_unavailable, problem);
     }
     if (usable) continue;
-    out.push_back(
-        {std::string(name(usable.error().code)), root.record.root, usable.error().message, true});
+    out.push_back({usable.error().code, root.record.root, usable.error().message, true});
   }
   return out;
 }

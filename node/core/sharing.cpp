@@ -264,7 +264,7 @@ wire::Health Core::ReplicaSync::health_unserved(const Error& reason, const Now& 
   wire::Health out{now.wall_ms / 1000, replica_->faults()};
   if (wire::refusing(out.faults, "") == nullptr) {
     const Error cause = refusal(reason).error;
-    out.faults.insert(out.faults.begin(), {std::string(name(cause.code)), "", cause.message, true});
+    out.faults.insert(out.faults.begin(), {cause.code, "", cause.message, true});
   }
   out.replicas = replica_->all();
   return out;

@@ -6,6 +6,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
+#include "crypto/base/refusal_class.h"
 #include "node/core/planted.h"
 #include "node/custody/rsa.h"
 #include "proto/ceremony/rsa.h"
@@ -263,13 +264,13 @@ bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, c
   return true;
 }
 
-// Counts the request against its client if it failed authentication (codes 200 to 299). The entry
-// must not be an approved one.
+// Counts the request against its client if it failed authentication. The entry must not
+// be an approved one.
 void Signing::count_unknown_evidence(const Entry& entry, const Now& now) {
   const RequestEvaluation& evaluation = entry.judged;
-  const bool is_unauthenticated = !evaluation.requester &&
-                                  number(evaluation.status.error().code) >= 200 &&
-                                  number(evaluation.status.error().code) < 300;
+  const bool is_unauthenticated =
+      !evaluation.requester &&
+      refusal_class(evaluation.status.error().code) == RefusalClass::identity;
   // An ACME front end is exempt, because it acts for many subscribers and one of them must not lock
   // out the rest. `RequestValidator` limits the validation results that it may submit instead.
   const bool is_subscriber = evaluation.way == policy::RequestPath::finalize &&

@@ -4,6 +4,7 @@
 
 #include "crypto/base/printable.h"
 #include "crypto/base/probe.h"
+#include "crypto/base/refusal_class.h"
 #include "proto/release/sums.h"
 #include "proto/statement/release.h"
 #include "proto/statement/x509.h"
@@ -111,7 +112,8 @@ bool VerdictWriter::may_record(const RequestEvaluation& evaluation, const Now& n
   if (evaluation.way != policy::RequestPath::direct || evaluation.is_of_guest) return false;
   // Unauthenticated requests are not recorded, or anybody who reaches the node could fill its disk.
   // Neither are refusals with a code of 400 or above.
-  if (!evaluation.requester || number(evaluation.status.error().code) >= 400) return false;
+  if (!evaluation.requester || is_about_node(refusal_class(evaluation.status.error().code)))
+    return false;
   const auto written = std::ranges::count_if(evaluation.earlier, [&](const StoredVerdict& stored) {
     return !stored.is_approval() && stored.person == evaluation.requester->person;
   });

@@ -262,19 +262,19 @@ std::vector<wire::HealthFault> Maintenance::faults(const Time& time, const Ages&
                       "files back from a backup"
                     : "put the files back from a backup";
     out.push_back(
-        {"archive_damaged", "",
+        {wire::FaultCode::archive_damaged, "",
          "auditors and cosigners can't read all of its ledger (" + problem + "): " + way_out});
   }
   const auto failed = std::ranges::find_if(
       schedule_, [](const ScheduledJob& turn) { return turn.failure && !turn.failure->empty(); });
   if (failed != schedule_.end()) {
-    out.push_back({"upkeep_failed", "",
+    out.push_back({wire::FaultCode::upkeep_failed, "",
                    "it could not prune, erase or archive old records (" +
                        failed->failure.value_or("") +
                        "): check its disk and its folder `archive`; it tries again every minute"});
   }
   if (time.wall_ms > horizon_ms_ + 7 * ms_of_day) {
-    out.push_back({"horizon_behind", "",
+    out.push_back({wire::FaultCode::horizon_behind, "",
                    "it prunes, erases and archives " +
                        std::to_string((time.wall_ms - horizon_ms_) / ms_of_day) +
                        " days late, because it was stopped or its clock has jumped: it gains a day "
@@ -287,11 +287,11 @@ std::vector<wire::HealthFault> Maintenance::faults(const Time& time, const Ages&
                               std::to_string(database_bytes_ / 1'000'000'000) +
                               " GB, all of which it must copy after a failed sync: ";
     if (ages.archive_after_s == 0) {
-      out.push_back({"database_large", "",
+      out.push_back({wire::FaultCode::database_large, "",
                      large + "set `archive_after = \"30d\"` in node.toml, and reload it"});
     } else if (ages.keep_texts_s == 0 && store_.texts().has_old_text().value_or(false)) {
       out.push_back(
-          {"database_large", "",
+          {wire::FaultCode::database_large, "",
            large + "the archive does not take the texts that an older release wrote; to "
                    "erase them as they grow old, set `keep_texts` in node.toml, and reload it"});
     }

@@ -284,12 +284,12 @@ Status add_change(Database& database, const Change& change, Topics topics) {
 std::optional<Refusal> refusal_of_head(const Head& head, const std::string& origin) {
   if (head.origin != origin) {
     return Refusal{
-        wire::database_unavailable,
+        wire::FaultCode::database_unavailable,
         {Code::ledger_unavailable, "the database belongs to another node, " + head.origin +
                                        ": point `database` in node.toml to this node's own"}};
   }
   if (!head.is_enabled) {
-    return Refusal{wire::database_unavailable,
+    return Refusal{wire::FaultCode::database_unavailable,
                    {Code::ledger_unavailable,
                     "the move to this database is not finished: run `quorate-node database move` "
                     "again, or bring back the database that the node has used since"}};
@@ -303,7 +303,7 @@ std::optional<Refusal> refusal_of_all(const View& view, const Bytes& run) {
   for (const Row& row : view.rows) {
     if (!row.missing.empty()) {
       return Refusal{
-          wire::database_rolled_back,
+          wire::FaultCode::database_rolled_back,
           {Code::rolled_back,
            "the database lacks commits that replica " + row.name + " has seen: " + row.missing +
                ". The node signs nothing until the database that has them is back: "
@@ -312,7 +312,7 @@ std::optional<Refusal> refusal_of_all(const View& view, const Bytes& run) {
     if (!is_round_begun || row.proved != view.head.round.id) unproved.push_back(row.name);
   }
   if (unproved.empty() || QUORATE_PLANTED(serves_before_proofs)) return std::nullopt;
-  return Refusal{wire::proofs_missing,
+  return Refusal{wire::FaultCode::proofs_missing,
                  {Code::ledger_unavailable,
                   "the database's server has been started or replaced, and the node waits for the "
                   "proof of " +
@@ -360,26 +360,13 @@ State state_of(const Row& row, const View& view, const Bytes& run, std::uint64_t
   return row.settings == view.head.settings ? State::serving : State::other_settings;
 }
 
-std::string label_for(State state) {
-  switch (state) {
-    case State::serving: return "serving";
-    case State::silent: return "silent";
-    case State::joining: return "joining";
-    case State::waiting: return "waiting";
-    case State::halted: return "halted";
-    case State::other_settings: return "other_settings";
-    case State::clock_off: return "clock_off";
-  }
-  return "unknown";
-}
-
 std::vector<wire::ReplicaHealth> replicas_in(const View& view, const Bytes& run,
                                              std::uint64_t server_ms,
                                              const std::optional<Id>& self) {
   std::vector<wire::ReplicaHealth> all;
   for (const Row& row : view.rows) {
-    wire::ReplicaHealth replica{row.name, label_for(state_of(row, view, run, server_ms)),
-                                row.release, row.last_seen_ms / 1000, row.id == self};
+    wire::ReplicaHealth replica{row.name, state_of(row, view, run, server_ms), row.release,
+                                row.last_seen_ms / 1000, row.id == self};
     if (all.empty() || all.back().name != replica.name) {
       all.push_back(std::move(replica));
     } else if (replica.is_self || (!all.back().is_self && replica.heard_s > all.back().heard_s)) {
@@ -391,12 +378,13 @@ std::vector<wire::ReplicaHealth> replicas_in(const View& view, const Bytes& run,
 
 std::optional<wire::HealthFault> warning_about(const Row& row, State state) {
   const auto warning = [&](const std::string& detail) {
-    return wire::HealthFault{std::string(wire::replica_down), "", "replica " + row.name + detail,
+    return wire::HealthFault{wire::FaultCode::replica_down, "", "replica " + row.name + detail,
                              false};
   };
   switch (state) {
     case State::serving:
     case State::waiting:
+    case State::unknown:
     case State::halted: break;
     case State::silent:
       return warning(

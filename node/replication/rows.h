@@ -108,7 +108,7 @@ Status add_change(sql::Database& database, const Change& change, Topics topics);
 // and every command comes to the same answer.
 
 struct Refusal {
-  std::string_view fault;  // health.h
+  wire::FaultCode fault;
   Error error;
 };
 
@@ -126,11 +126,9 @@ bool is_long_ago(std::uint64_t time_ms, std::uint64_t server_ms);
 bool is_silent(const Row& row, std::uint64_t server_ms);
 bool is_clock_off(std::int64_t offset_ms);
 
-// wire::ReplicaHealth::state has their words.
-enum class State { serving, silent, joining, waiting, halted, other_settings, clock_off };
+using State = wire::ReplicaState;
 // The first that applies of halted, silent, waiting, joining, clock_off, other_settings, serving.
 State state_of(const Row& row, const View& view, const Bytes& run, std::uint64_t server_ms);
-std::string label_for(State state);
 
 // By name. Of two rows with one name, that of `self`, or else the one that was heard last.
 std::vector<wire::ReplicaHealth> replicas_in(const View& view, const Bytes& run,

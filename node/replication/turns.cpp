@@ -84,7 +84,7 @@ Result<Replica::LockedTransaction> Replica::LockedTransactions::enter(Length len
   if (!locked) {
     was_locked_out_ = true;
     if (locked.error().code != Code::busy) return fail_transaction(unavailable(locked.error()));
-    return refuse({wire::database_unavailable, locked.error()});
+    return refuse({wire::FaultCode::database_unavailable, locked.error()});
   }
   locked_ = std::move(*locked);
   clock_at_lock_ms_ = clock_ms_;
@@ -200,18 +200,18 @@ Unexpected<Error> Replica::LockedTransactions::fail_transaction(Refusal refusal)
 }
 
 Refusal Replica::LockedTransactions::unavailable(const Error& cause) {
-  return {wire::database_unavailable, {Code::ledger_unavailable, cause.message}};
+  return {wire::FaultCode::database_unavailable, {Code::ledger_unavailable, cause.message}};
 }
 
 std::vector<wire::HealthFault> Replica::LockedTransactions::faults() const {
   std::vector<wire::HealthFault> faults;
   const Row* const own = view_.find(file_.proof().id);
   if (refusal_) {
-    faults.push_back({std::string(refusal_->fault), "", refusal_->error.message, true});
+    faults.push_back({refusal_->fault, "", refusal_->error.message, true});
     // What is known of the others may be old, or is the reason itself.
-    if (refusal_->fault != wire::clock_off) return faults;
+    if (refusal_->fault != wire::FaultCode::clock_off) return faults;
   } else if (own != nullptr && own->settings != view_.head.settings) {
-    faults.push_back({std::string(wire::settings_differ), "",
+    faults.push_back({wire::FaultCode::settings_differ, "",
                       "the policy, clients or `address` of replica " + own_.name +
                           " are not those in force at the node: give all replicas the same files, "
                           "and reload each",
@@ -234,8 +234,8 @@ std::vector<wire::ReplicaHealth> Replica::LockedTransactions::all() const {
       replicas_in(view_, locked_.run, server_ms, file_.proof().id);
   auto self = std::ranges::lower_bound(known, own_.name, {}, &wire::ReplicaHealth::name);
   if (self == known.end() || self->name != own_.name) self = known.emplace(self);
-  if (!self->is_self) *self = {own_.name, "", own_.release, locked_.time_ms / 1000, true};
-  self->state = label_for(own_state());
+  if (!self->is_self) *self = {own_.name, {}, own_.release, locked_.time_ms / 1000, true};
+  self->state = own_state();
   return known;
 }
 
@@ -288,7 +288,7 @@ Status Replica::LockedTransactions::find_position(Proof& next, Due& due) {
   // An earlier process is still in the row where a failover has lost this one's start.
   if (row != nullptr && row->process != process_ && row->start >= start_) is_replaced_ = true;
   if (is_replaced_) {
-    return refuse({wire::database_unavailable,
+    return refuse({wire::FaultCode::database_unavailable,
                    {Code::ledger_unavailable,
                     "another process has started as replica " + own_.name +
                         " and taken this one's place: stop this one. Each replica needs a name "
@@ -298,7 +298,7 @@ Status Replica::LockedTransactions::find_position(Proof& next, Due& due) {
     QUORATE_TRY(const bool was_struck_off, is_struck_off(database_, next.id));
     if (was_struck_off && !is_proved_) {
       // The operator has accepted the loss, so the others go on.
-      return refuse({wire::database_rolled_back,
+      return refuse({wire::FaultCode::database_rolled_back,
                      {Code::rolled_back,
                       "replica " + own_.name +
                           " was struck off, and the database lacks commits that it has seen: " +
@@ -333,7 +333,7 @@ Status Replica::LockedTransactions::check_vacancy(const Proof& next) {
     ++others;
     if (row.name != own_.name) continue;
     return refuse(
-        {wire::proofs_missing,
+        {wire::FaultCode::proofs_missing,
          {Code::ledger_unavailable,
           "the node has a replica named " + own_.name +
               " already, with another proof file. Give this one a name of its own with `replica` "
@@ -343,7 +343,7 @@ Status Replica::LockedTransactions::check_vacancy(const Proof& next) {
   }
   if (others < wire::max_replicas) return Done{};
   return refuse(
-      {wire::proofs_missing,
+      {wire::FaultCode::proofs_missing,
        {Code::ledger_unavailable, "the node has " + std::to_string(others) +
                                       " replicas, and can have no more: remove one that is gone "
                                       "with `quorate-node database accept DIR NAME`"}});
@@ -408,13 +408,13 @@ std::optional<Refusal> Replica::LockedTransactions::reason_not_to_serve() const 
   if (auto of_all = refusal_of_all(view_, locked_.run)) return of_all;
   if (const auto unaware = unaware_of(view_, file_.proof().id); !unaware.empty()) {
     return Refusal{
-        wire::proofs_missing,
+        wire::FaultCode::proofs_missing,
         {Code::ledger_unavailable,
          "replica " + own_.name + " is new, and serves once all other replicas have noted it. " +
              start_or_strike_off(unaware)}};
   }
   if (is_clock_off(offset_of(clock_ms_, locked_.time_ms))) {
-    return Refusal{wire::clock_off,
+    return Refusal{wire::FaultCode::clock_off,
                    {Code::busy, "the clock of replica " + own_.name + " is more than " +
                                     std::to_string(max_clock_difference_ms / 1000) + " s " +
                                     (clock_ms_ > locked_.time_ms ? "ahead of" : "behind") +
@@ -437,7 +437,7 @@ Status Replica::LockedTransactions::find_stale() {
 Status Replica::LockedTransactions::save(const Proof& proof) {
   const Status saved = file_.save(proof);
   if (saved) return Done{};
-  return fail_transaction({wire::disk_unwritable,
+  return fail_transaction({wire::FaultCode::disk_unwritable,
                            {Code::ledger_unavailable,
                             "replica " + own_.name + " can't write its proof file (" +
                                 saved.error().message + "): make room on its disk, or repair it"}});

@@ -46,12 +46,12 @@ void HealthWatch::add_clock(wire::Health& own, const Now& now) const {
 
 void HealthWatch::add_warnings(wire::Health& own) const {
   if (!needs_restart_.empty()) {
-    own.faults.push_back({std::string(wire::restart_needed), "",
+    own.faults.push_back({wire::FaultCode::restart_needed, "",
                           "node.toml changes " + joined(needs_restart_) +
                               ", which needs a restart: `systemctl restart quorate-node@NAME`"});
   }
   if (const std::string failure = notifier_.failure(); !failure.empty()) {
-    own.faults.push_back({std::string(wire::on_waiting_failed), "",
+    own.faults.push_back({wire::FaultCode::on_waiting_failed, "",
                           "its on_waiting program " + failure +
                               ", so approvers may not have been told: see the node's log and "
                               "`quorate request list`; a reload clears this warning"});
@@ -68,8 +68,8 @@ bool HealthWatch::look(Core& core, sql::Database& database, const Now& now) {
   for (wire::HealthFault& fault : core.faults_of_shares()) own.faults.push_back(std::move(fault));
   const FaultLog::FaultChanges changes = log_.update(status::faults_of(own, now.wall_ms / 1000));
   for (const wire::HealthFault& fault : changes.begun) {
-    spdlog::log(fault.refuses ? spdlog::level::err : spdlog::level::warn, "{}: {}", fault.code,
-                printable(fault.words));
+    spdlog::log(fault.refuses ? spdlog::level::err : spdlog::level::warn, "{}: {}",
+                fault.code.text(), printable(fault.words));
   }
   for (const std::string& line : changes.over) spdlog::info("{}", line);
   return serves;

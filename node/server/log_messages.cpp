@@ -81,7 +81,7 @@ FaultLog::FaultChanges FaultLog::update(const std::vector<wire::HealthFault>& fa
   FaultChanges changes;
   const auto before = std::exchange(reported_, {});
   for (const wire::HealthFault& fault : faults) {
-    const auto [key, is_first] = reported_.emplace(fault.code, fault.root);
+    const auto [key, is_first] = reported_.emplace(fault.code.text(), fault.root);
     if (is_first && !before.contains(*key)) changes.begun.push_back(fault);
   }
   for (const auto& [code, root] : before) {
@@ -122,7 +122,7 @@ std::optional<wire::HealthFault> ClientClocks::fault(const Now& now) const {
   if (times_s.empty()) return std::nullopt;
   const std::string error = status::format_clock_error(own_s, status::median_time(times_s, own_s));
   if (error.empty()) return std::nullopt;
-  return wire::HealthFault{std::string(wire::clock_off), "",
+  return wire::HealthFault{wire::FaultCode::clock_off, "",
                            "its clock is " + error +
                                " that of its clients, so it may refuse their requests: check "
                                "`timedatectl` on its machine and theirs"};

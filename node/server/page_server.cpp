@@ -87,13 +87,15 @@ void Readiness::note(const std::vector<wire::HealthFault>& faults, Time now) {
   const wire::HealthFault* const fault = wire::refusing(faults, "");
   const std::lock_guard lock(mutex_);
   noted_at_ = now;
-  refusing_ = fault == nullptr ? std::string() : fault->code;
+  refusing_ = fault == nullptr ? std::string() : fault->code.text();
 }
 
 std::string Readiness::obstacle(Time now) const {
   const std::lock_guard lock(mutex_);
-  if (!noted_at_) return "starting";
-  return refusing_.empty() && now - *noted_at_ > longest_silence ? "stalled" : refusing_;
+  if (!noted_at_) return std::string(name(wire::FaultCode::starting));
+  return refusing_.empty() && now - *noted_at_ > longest_silence
+             ? std::string(name(wire::FaultCode::stalled))
+             : refusing_;
 }
 
 void ReadyRoute::answer(net::Request request, Reply reply) {
@@ -110,7 +112,8 @@ void ReadyRoute::answer(net::Request request, Reply reply) {
   }
   if (page_ != nullptr && !(is_probe && request.path == "/ready"))
     return page_->answer(std::move(request), std::move(reply));
-  const std::string obstacle = page_ == nullptr ? "starting" : obstacle_();
+  const std::string obstacle =
+      page_ == nullptr ? std::string(name(wire::FaultCode::starting)) : obstacle_();
   answer.status = obstacle.empty() ? 200 : 503;
   answer.body = (obstacle.empty() ? "ready" : obstacle) + "\n";
   reply(std::move(answer));

@@ -53,17 +53,17 @@ status::Root root_of(const RootLine& line, const ceremony::EpochRecord& record,
                     static_cast<std::uint32_t>(record.members.members.size()),
                     std::nullopt,
                     {}};
-  if (line.state != "active") {
-    root.missing.push_back({self.name, line.state});
+  if (line.state != wire::RootState::active) {
+    root.missing.push_back({self.name, line.state.text()});
   } else if (const wire::HealthFault* fault = wire::refusing(self.health.faults, record.root)) {
-    root.missing.push_back({self.name, fault->code});
-  } else if (self.custody_state != "ready") {
+    root.missing.push_back({self.name, fault->code.text()});
+  } else if (self.custody_state != wire::custody_ready) {
     root.missing.push_back({self.name, self.custody_state});
   }
-  root.life =
-      status::life_of({self.name, line.state != "removed", line.state == "active" ? "" : line.state,
-                       record, line.state, line.life, self.refresh_every_s, self.custody},
-                      now_s);
+  root.life = status::life_of({self.name, line.state != wire::RootState::removed,
+                               line.state == wire::RootState::active ? "" : line.state.text(),
+                               record, line.state, line.life, self.refresh_every_s, self.custody},
+                              now_s);
   if (record.terms.empty() || !root.life.is_in_use()) return root;
   status::add_certificate_end(root.life, record.root, line.ending, now_s);
   for (const auto& certificate : line.certificates)

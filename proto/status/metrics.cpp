@@ -50,7 +50,8 @@ void add_roots(MetricsWriter& writer, const std::vector<Root>& roots) {
   writer.begin("quorate_handover_pending", MetricType::gauge,
                "Whether a member signs nothing until it has had the hand-over of a reshare");
   for (const Root& root : roots) {
-    const auto waiting = std::ranges::count(root.life.notices, "handover_pending", &Notice::code);
+    const auto waiting =
+        std::ranges::count(root.life.notices, wire::RootState::handover_pending, &Notice::code);
     if (root.life.is_in_use()) writer.gauge({{"root", root.name}}, truth(waiting > 0));
   }
   writer.begin("quorate_root_reshares_left", MetricType::gauge,
@@ -98,7 +99,7 @@ void add_lifecycles(MetricsWriter& writer, const std::vector<Root>& roots) {
                "1 for each notice about the root, by its stable code");
   for (const Root& root : roots) {
     std::set<std::pair<std::string, std::string>> once;
-    for (const Notice& notice : root.life.notices) once.emplace(notice.code, notice.node);
+    for (const Notice& notice : root.life.notices) once.emplace(notice.code.text(), notice.node);
     for (const auto& [code, node] : once) {
       writer.gauge({{"root", root.name}, {"code", code}, {"node", node}}, 1);
     }
@@ -153,7 +154,7 @@ void add_faults(MetricsWriter& writer, const std::vector<Node>& nodes) {
   std::set<std::tuple<std::string, std::string, std::string, bool>> once;
   for (const Node& node : nodes) {
     for (const wire::HealthFault& fault : node.faults)
-      once.emplace(node.name, fault.code, fault.root, fault.refuses);
+      once.emplace(node.name, fault.code.text(), fault.root, fault.refuses);
   }
   for (const auto& [node, code, root, refuses] : once) {
     writer.gauge(
@@ -169,7 +170,7 @@ void add_replicas(MetricsWriter& writer, const std::vector<Node>& nodes) {
     for (const wire::ReplicaHealth& replica : node.replicas) {
       writer.gauge({{"node", node.name},
                     {"replica", replica.name},
-                    {"state", replica.state},
+                    {"state", replica.state.text()},
                     {"release", replica.release}},
                    1);
     }
@@ -273,7 +274,8 @@ std::string metrics(const Overview& overview) {
                "Whether its disk or database fails now, or a sync failed since it was started");
   const bool is_failing =
       std::ranges::any_of(overview.own.faults, [](const wire::HealthFault& fault) {
-        return fault.code == wire::disk_unwritable || fault.code == name(Code::ledger_unavailable);
+        return fault.code == wire::FaultCode::disk_unwritable ||
+               fault.code == Code::ledger_unavailable;
       });
   writer.gauge({}, truth(is_failing || !overview.disk_problem.empty()));
   writer.begin("quorate_decisions_total", MetricType::counter,

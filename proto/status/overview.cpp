@@ -67,8 +67,9 @@ Problem outage_of(const Node& node, const std::vector<Root>& roots) {
 }
 
 Weight weight_of(const wire::HealthFault& fault) {
-  const bool locks_out =
-      fault.code == "list_overdue" || fault.code == "list_ahead" || fault.code == "bundle_expired";
+  const bool locks_out = fault.code == wire::FaultCode::list_overdue ||
+                         fault.code == wire::FaultCode::list_ahead ||
+                         fault.code == wire::FaultCode::bundle_expired;
   return fault.refuses || locks_out ? Weight::broken : Weight::worn;
 }
 
@@ -91,7 +92,9 @@ void judge(const std::vector<Root>& roots, const std::vector<Node>& nodes,
     }
     if (!root.life.is_in_use() || root.usable) continue;
     for (const Missing& missing : root.missing) {
-      if (std::ranges::count(root.life.notices, missing.why, &Notice::code) > 0) continue;
+      if (std::ranges::count(root.life.notices, Notice::AnyCode::from_text(missing.why),
+                             &Notice::code) > 0)
+        continue;
       if (!is_reported_for_node(missing, nodes)) add_problem(root, Weight::broken, missing.why);
     }
   }
@@ -134,7 +137,7 @@ constexpr std::uint64_t large_list_bytes = std::uint64_t{512} * 1024;
 
 void warn_of_list(const wire::ListHealth& list, std::uint64_t now_s,
                   std::vector<wire::HealthFault>& out) {
-  const auto warn = [&](const char* code, const std::string& message) {
+  const auto warn = [&](wire::FaultCode code, const std::string& message) {
     out.push_back({code, list.root,
                    "revocation list " + std::to_string(list.number) + " of root " + list.root +
                        " " + message});
@@ -142,21 +145,23 @@ void warn_of_list(const wire::ListHealth& list, std::uint64_t now_s,
   const std::string renew = ": run `quorate revoke --renew`, and check quorate-renew.timer";
   const std::string end = ceremony::format_minute(list.next_update);
   if (list.issued > now_s + statement::ahead_s) {
-    warn("list_ahead", "is dated ahead, " + ceremony::format_minute(list.issued) +
-                           ", so its CRLs are not valid yet: correct the clocks, and run `quorate "
-                           "revoke --renew`");
+    warn(wire::FaultCode::list_ahead,
+         "is dated ahead, " + ceremony::format_minute(list.issued) +
+             ", so its CRLs are not valid yet: correct the clocks, and run `quorate "
+             "revoke --renew`");
   } else if (list.next_update <= now_s) {
-    warn("list_overdue",
+    warn(wire::FaultCode::list_overdue,
          "is overdue since " + end + ", so gateways and CRL checks refuse everybody" + renew);
   } else if (list.next_update > list.issued &&
              list.next_update - now_s <= (list.next_update - list.issued) / 4) {
-    warn("list_ends", "was not renewed, and ends with its CRLs on " + end + renew);
+    warn(wire::FaultCode::list_ends, "was not renewed, and ends with its CRLs on " + end + renew);
   }
   if (list.bytes <= large_list_bytes) return;
-  warn("list_large", "has " + std::to_string(list.bytes / 1024) + " KiB, and above " +
-                         std::to_string(statement::Limits{}.bytes_with_certificates / 1024) +
-                         " KiB takes no more certificates: `quorate revoke --renew --batch` moves "
-                         "those of X.509 out of it");
+  warn(wire::FaultCode::list_large,
+       "has " + std::to_string(list.bytes / 1024) + " KiB, and above " +
+           std::to_string(statement::Limits{}.bytes_with_certificates / 1024) +
+           " KiB takes no more certificates: `quorate revoke --renew --batch` moves "
+           "those of X.509 out of it");
 }
 
 void warn_of_bundle(const wire::Health& reported, std::uint64_t now_s,
@@ -164,7 +169,7 @@ void warn_of_bundle(const wire::Health& reported, std::uint64_t now_s,
   if (reported.bundle_version == 0 || reported.bundle_expires > now_s + bundle_warning_s) return;
   const bool has_ended = reported.bundle_expires <= now_s;
   const std::string end = ceremony::format_minute(reported.bundle_expires);
-  out.push_back({has_ended ? "bundle_expired" : "bundle_ends", "",
+  out.push_back({has_ended ? wire::FaultCode::bundle_expired : wire::FaultCode::bundle_ends, "",
                  "trust bundle " + std::to_string(reported.bundle_version) +
                      (has_ended ? " expired on " + end + ", so gateways let nobody in"
                                 : " expires on " + end) +
@@ -218,7 +223,8 @@ bool is_reported_for_node(const Missing& missing, const std::vector<Node>& nodes
   return std::ranges::any_of(nodes, [&](const Node& node) {
     return node.name == missing.node &&
            (!node.is_reachable || node.custody_state == missing.why ||
-            std::ranges::count(node.faults, missing.why, &wire::HealthFault::code) > 0);
+            std::ranges::count(node.faults, wire::HealthCode::from_text(missing.why),
+                               &wire::HealthFault::code) > 0);
   });
 }
 
@@ -290,24 +296,26 @@ std::string format_clock_error(std::uint64_t time_s, std::uint64_t agreed_s) {
 
 std::vector<wire::ReplicaHealth> replicas_of(const wire::Health& reported) {
   std::vector<wire::ReplicaHealth> replicas = reported.replicas;
-  if (std::ranges::count(reported.faults, wire::database_unavailable, &wire::HealthFault::code) >
-      0) {
-    for (wire::ReplicaHealth& replica : replicas) replica.state = "unknown";
+  if (std::ranges::count(reported.faults, wire::FaultCode::database_unavailable,
+                         &wire::HealthFault::code) > 0) {
+    for (wire::ReplicaHealth& replica : replicas) replica.state = wire::ReplicaState::unknown;
   }
   return replicas;
 }
 
-bool is_serving(const wire::ReplicaHealth& replica) { return replica.state == "serving"; }
+bool is_serving(const wire::ReplicaHealth& replica) {
+  return replica.state == wire::ReplicaState::serving;
+}
 
 std::string format_state(const wire::ReplicaHealth& replica, std::uint64_t server_s) {
-  const std::string& state = replica.state;
-  if (state == "silent" && replica.heard_s != 0 && replica.heard_s < server_s)
+  const OpenEnum<wire::ReplicaState>& state = replica.state;
+  if (state == wire::ReplicaState::silent && replica.heard_s != 0 && replica.heard_s < server_s)
     return "silent for " + format_span(server_s - replica.heard_s);
-  if (state == "waiting") return "waiting for proofs";
-  if (state == "halted") return "halted by lost commits";
-  if (state == "other_settings") return "refusing with other settings";
-  if (state == wire::clock_off) return "refusing with a wrong clock";
-  return state;
+  if (state == wire::ReplicaState::waiting) return "waiting for proofs";
+  if (state == wire::ReplicaState::halted) return "halted by lost commits";
+  if (state == wire::ReplicaState::other_settings) return "refusing with other settings";
+  if (state == wire::ReplicaState::clock_off) return "refusing with a wrong clock";
+  return state.text();
 }
 
 std::string format_replicas(const std::vector<wire::ReplicaHealth>& replicas) {

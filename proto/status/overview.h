@@ -89,9 +89,20 @@ enum class Weight : std::uint8_t {
   note,    // good to know; never among the troubles
 };
 
+// notices.toml explains these codes.
+QUORATE_NAMED_ENUM(NoticeCode, forgotten_epoch, few_reshares_left, left_out_with_share,
+                   refresh_waits, shares_old, reshare_without, old_clients, drill, retiring,
+                   turned_away, not_retired, imported, dealt, uncertified, certificate_ends,
+                   best_effort, trial_signing, trial_administrators, trial_revoking, trial_holders,
+                   trial_renewal, trial_own_key, trial_governing, trial_following, trial_operators,
+                   trial_skipped);
+
 struct Notice {
+  // A notice about one member may instead have the name of that member's state or fault.
+  using AnyCode = OpenEnum<NoticeCode, wire::RootState, wire::FaultCode>;
+
   Weight weight;
-  std::string code;  // stable: notices.toml
+  AnyCode code;
   std::string node;  // whom it is about, if it is one
   std::string words;
 };
@@ -178,7 +189,7 @@ struct Node {
   std::vector<wire::HealthFault> faults{};
   std::vector<wire::ReplicaHealth> replicas{};  // none on SQLite
 
-  bool has_custody() const { return custody_state == "ready"; }
+  bool has_custody() const { return custody_state == wire::custody_ready; }
 };
 
 // A request that only approvals are missing for.
@@ -278,7 +289,7 @@ std::vector<Problem> problems_of(const std::vector<Node>& nodes);
 std::string outage_headline(const auto& nodes) {
   for (const auto& node : nodes) {
     for (const wire::HealthFault& fault : node.faults) {
-      if (fault.code == wire::clock_off) return "Nothing can be signed reliably.";
+      if (fault.code == wire::FaultCode::clock_off) return "Nothing can be signed reliably.";
     }
   }
   return "Nothing can be signed.";

@@ -36,7 +36,8 @@ std::string format_end(const ceremony::TakenRetirement& accepted, const std::str
 }
 
 bool has_lost_share(const Holder& holder) {
-  return holder.state == "share_missing" || holder.state == "rolled_back";
+  return holder.state == wire::RootState::share_missing ||
+         holder.state == wire::RootState::rolled_back;
 }
 
 class LifecycleChecker {
@@ -53,9 +54,9 @@ class LifecycleChecker {
     run_state_.epoch = record_.members.epoch;
     run_state_.is_imported = is_imported;
     run_state_.state = state();
-    if (is_imported) say(Weight::note, "imported", "", std::string(imported_message));
+    if (is_imported) say(Weight::note, NoticeCode::imported, "", std::string(imported_message));
     if (record_.origin() == ceremony::Origin::dealt)
-      say(Weight::note, "dealt", "", std::string(dealt_message));
+      say(Weight::note, NoticeCode::dealt, "", std::string(dealt_message));
     for (const Holder& holder : holders_) inspect(holder);
     if (run_state_.state != Lifecycle::State::removed) inspect_retirements();
     if (run_state_.state != Lifecycle::State::removed &&
@@ -73,7 +74,7 @@ class LifecycleChecker {
  private:
   bool is_one_node() const { return holders_.size() == 1; }
 
-  void say(Weight weight, std::string code, std::string node, std::string message) {
+  void say(Weight weight, Notice::AnyCode code, std::string node, std::string message) {
     run_state_.notices.push_back({weight, std::move(code), std::move(node), std::move(message)});
   }
 
@@ -85,8 +86,8 @@ class LifecycleChecker {
     std::size_t for_good = 0;
     std::size_t off = 0;
     for (const Holder* member : members_) {
-      const bool is_retired = member->state == "retired";
-      if (!is_retired && member->state != "retiring") continue;
+      const bool is_retired = member->state == wire::RootState::retired;
+      if (!is_retired && member->state != wire::RootState::retiring) continue;
       const auto is_final = [this](const ceremony::TakenRetirement& accepted) {
         return !is_drill(accepted) && !accepted.is_taken_back && accepted.retirement.from <= now_s_;
       };
@@ -100,19 +101,20 @@ class LifecycleChecker {
   }
 
   void inspect(const Holder& holder) {
-    if (!holder.record || holder.state == "retired") return;
+    if (!holder.record || holder.state == wire::RootState::retired) return;
     const std::string& node_name = holder.name;
     const std::string repair =
         "`quorate root repair " + record_.root + " --lost " + node_name + "`";
     if (holder.life.forgotten_epoch != 0) {
-      say(Weight::alarm, "forgotten_epoch", node_name,
+      say(Weight::alarm, NoticeCode::forgotten_epoch, node_name,
           "AN EPOCH WAS CONFIRMED IN THE NAME OF " + node_name +
               ", WHICH DOES NOT REMEMBER IT (epoch " + std::to_string(holder.life.forgotten_epoch) +
               "). If its database was restored from a backup: " + repair +
               ". If not, somebody else has its identity key: reshare without it");
     }
     // Who has left the epoch since, or is behind, holds no signature up by waiting.
-    if (holder.state == "handover_pending" && holder.is_member && holder.record == record_) {
+    if (holder.state == wire::RootState::handover_pending && holder.is_member &&
+        holder.record == record_) {
       say(is_one_node() ? Weight::broken : Weight::worn, holder.state, node_name,
           node_name +
               " waits for the hand-over of a reshare, and signs nothing until then: `quorate "
@@ -123,46 +125,49 @@ class LifecycleChecker {
       if (!holder.is_member || run_state_.state == Lifecycle::State::retired) return;
       say(is_one_node() ? Weight::broken : Weight::worn, holder.state, node_name,
           node_name +
-              (holder.state == "rolled_back" ? " runs on an old copy of its database: "
-                                             : " has lost its share: ") +
+              (holder.state == wire::RootState::rolled_back
+                   ? " runs on an old copy of its database: "
+                   : " has lost its share: ") +
               repair);
-    } else if (!holder.is_member && holder.state != "removed" &&
+    } else if (!holder.is_member && holder.state != wire::RootState::removed &&
                is_newer(record_, *holder.record)) {
-      say(Weight::worn, "left_out_with_share", node_name,
+      say(Weight::worn, NoticeCode::left_out_with_share, node_name,
           node_name + " was left out, and still has its share of epoch " +
               std::to_string(holder.record->members.epoch) +
               (holder.is_older_release
                    ? ": upgrade it, and it gives the share up"
                    : ": it gives that up only for a reshare that its own administrators signed"));
     } else if (run_state_.state == Lifecycle::State::retired && holder.is_member &&
-               holder.state == "active") {
-      say(Weight::note, "not_retired", node_name,
+               holder.state == wire::RootState::active) {
+      say(Weight::note, NoticeCode::not_retired, node_name,
           node_name + " has not retired it, and still has its share");
     }
   }
 
   void inspect_retirements() {
-    std::map<std::pair<std::string, std::string>, NameSet> nodes;  // by code and words
+    std::map<std::pair<NoticeCode, std::string>, NameSet> nodes;  // by code and words
     NameSet turned_away;
     bool has_begun = false;
     for (const Holder* member : members_) {
       turned_away.insert(member->life.turned_away.begin(), member->life.turned_away.end());
       for (const ceremony::TakenRetirement& accepted : member->life.retirements) {
         has_begun = has_begun || accepted.retirement.from <= now_s_;
-        if (accepted.is_taken_back || accepted.ends <= now_s_ || member->state == "retired")
+        if (accepted.is_taken_back || accepted.ends <= now_s_ ||
+            member->state == wire::RootState::retired)
           continue;
         const std::string message =
             " from " + format_minute(accepted.retirement.from) + format_end(accepted, record_.root);
-        nodes[{is_drill(accepted) ? "drill" : "retiring", message}].insert(member->name);
+        nodes[{is_drill(accepted) ? NoticeCode::drill : NoticeCode::retiring, message}].insert(
+            member->name);
       }
     }
     for (const auto& [description, at] : nodes) {
       say(Weight::worn, description.first, "",
-          description.first + " at " + joined(at) + description.second + "; `quorate root retire " +
-              record_.root + " --take-back` ends it");
+          std::string(name(description.first)) + " at " + joined(at) + description.second +
+              "; `quorate root retire " + record_.root + " --take-back` ends it");
     }
     if (!has_begun && turned_away.empty()) return;
-    say(Weight::note, "turned_away", "",
+    say(Weight::note, NoticeCode::turned_away, "",
         "turned away by the last drill or retirement: " +
             (turned_away.empty() ? "nobody" : joined(turned_away)));
   }
@@ -172,11 +177,11 @@ class LifecycleChecker {
     for (const Holder* member : members_) {
       clients.insert(member->life.old_clients.begin(), member->life.old_clients.end());
       if (!member->is_older_release) continue;
-      say(Weight::note, "older_release", member->name,
+      say(Weight::note, wire::FaultCode::older_release, member->name,
           member->name + " is of an older release: upgrade it before a refresh or reshare");
     }
     if (clients.empty()) return;
-    say(Weight::note, "old_clients", "",
+    say(Weight::note, NoticeCode::old_clients, "",
         "clients of an older release, which a new epoch would leave behind: " + joined(clients));
   }
 
@@ -200,7 +205,8 @@ class LifecycleChecker {
   }
 
   std::string missing_reason(const Holder& member) const {
-    const bool takes_part = member.problem == "retiring" || member.problem == "handover_pending";
+    const bool takes_part = member.problem == name(wire::RootState::retiring) ||
+                            member.problem == name(wire::RootState::handover_pending);
     if (!member.problem.empty() && !takes_part) return member.problem;
     if (member.is_older_release) return "of an older release";
     if (run_state_.refresh_every_s == 0) return "";
@@ -220,14 +226,15 @@ class LifecycleChecker {
     for (const Missing& absent : run_state_.missing_from_refresh)
       missing.insert(absent.node + " (" + absent.why + ")");
     const std::string missing_text = "missing from the refresh: " + joined(missing);
-    if (beyond == 1 && !missing.empty()) say(Weight::note, "refresh_waits", "", missing_text);
+    if (beyond == 1 && !missing.empty())
+      say(Weight::note, NoticeCode::refresh_waits, "", missing_text);
     if (beyond < 2) return;
     const std::string otherwise =
         is_one_node()
             ? "`quorate status` shows who is missing from the refresh"
             : "no member is missing: check quorate-refresh.timer, or run `quorate root refresh " +
                   record_.root + "`";
-    say(Weight::worn, "shares_old", "",
+    say(Weight::worn, NoticeCode::shares_old, "",
         "shares are " + format_span(age_s) + " old; " +
             (missing.empty() ? otherwise : missing_text));
     if (beyond >= 3) propose_reshare();
@@ -245,7 +252,7 @@ class LifecycleChecker {
     }
     const std::size_t threshold = record_.members.threshold;
     if (leaving.empty() || staying.size() < threshold) return;
-    say(Weight::worn, "reshare_without", "",
+    say(Weight::worn, NoticeCode::reshare_without, "",
         "to do without " + joined(leaving) + ": `quorate root reshare " + record_.root +
             " --threshold " + std::to_string(threshold) + " --members " + joined(staying, ",") +
             "`" +
@@ -256,18 +263,18 @@ class LifecycleChecker {
     if (!run_state_.is_in_use()) return;
     run_state_.reshares_left = reshares_left(record_);
     std::string warning = warning_of_reshares(record_.root, run_state_.reshares_left);
-    if (!warning.empty()) say(Weight::worn, "few_reshares_left", "", std::move(warning));
+    if (!warning.empty()) say(Weight::worn, NoticeCode::few_reshares_left, "", std::move(warning));
   }
 
   void inspect_custody() {
     NameSet files;
     for (const Holder& holder : holders_) {
-      const bool has_destroyed =
-          holder.record && (holder.record->members.epoch > 1 || holder.state == "retired");
+      const bool has_destroyed = holder.record && (holder.record->members.epoch > 1 ||
+                                                   holder.state == wire::RootState::retired);
       if (has_destroyed && holder.custody.starts_with("file")) files.insert(holder.name);
     }
     if (files.empty()) return;
-    say(Weight::note, "best_effort", "",
+    say(Weight::note, NoticeCode::best_effort, "",
         "custody file at " + joined(files) +
             " destroys old shares by best effort: a copy of the disk may still open them");
   }
@@ -324,14 +331,14 @@ void add_certificate_end(Lifecycle& lifecycle, const std::string& root, const x5
   if (!lifecycle.is_in_use() || until_s > now_s + year_s) return;
   if (until_s == 0) {
     lifecycle.notices.push_back(
-        {Weight::worn, "uncertified", "",
+        {Weight::worn, NoticeCode::uncertified, "",
          "its own certificate is missing: `quorate root certify " + root + "` makes it"});
   } else {
     const bool has_ended = until_s <= now_s;
     // Nobody has said whether clients still use a certificate that was not kept.
     const bool is_broken = has_ended && ending.of != x509::Ending::Of::not_kept;
     lifecycle.notices.push_back(
-        {is_broken ? Weight::broken : Weight::worn, "certificate_ends", "",
+        {is_broken ? Weight::broken : Weight::worn, NoticeCode::certificate_ends, "",
          "its " + std::string(x509::text(ending.of)) + (has_ended ? " ENDED on " : " ends on ") +
              format_minute(until_s) + ": " + x509::how_to_renew(ending.of, root)});
   }

@@ -27,7 +27,7 @@ struct Holder {
   bool is_member = false;                         // of the epoch that is shown
   std::string problem{};                          // why it can't sign in that epoch
   std::optional<ceremony::EpochRecord> record{};  // none: it is away, or does not have the root
-  std::string state{};
+  OpenEnum<wire::RootState> state{};
   ceremony::RootLifecycle life{};
   std::uint64_t refresh_every_s = 0;
   std::string custody{};

@@ -8,6 +8,7 @@
 #include "proto/wire/cards.h"
 #include "proto/wire/decode.h"
 #include "proto/wire/health.h"
+#include "proto/wire/states.h"
 
 namespace quorate::wire {
 namespace {
@@ -85,7 +86,8 @@ void downgrade_to_first(v1::Answer& answer) {
   for (v1::Root& root : roots) {
     v1::Root plain;
     plain.set_record(root.record());
-    plain.set_state(root.state() == "retiring" ? "active" : root.state());
+    const bool is_retiring = root.state() == name(RootState::retiring);
+    plain.set_state(is_retiring ? std::string(name(RootState::active)) : root.state());
     root = std::move(plain);
   }
   auto& ceremonies = *description.mutable_ceremonies();

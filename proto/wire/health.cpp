@@ -43,7 +43,7 @@ Result<Health> decode(const v1::Health& message) {
   for (const v1::Fault& fault : message.faults()) {
     if (!wire::is_word(fault.code()) || !(fault.root().empty() || encoding::is_name(fault.root())))
       return fail(Code::malformed, "it reports a fault whose code or root is not a valid name");
-    out.faults.push_back({fault.code(), fault.root(),
+    out.faults.push_back({HealthCode::from_text(fault.code()), fault.root(),
                           printable(fault.words().substr(0, max_fault_text_size)),
                           fault.refuses() != 0});
   }
@@ -62,7 +62,7 @@ v1::Health message_of(const Health& reported) {
   message.set_time_s(reported.time_s);
   for (const HealthFault& fault : reported.faults) {
     v1::Fault& line = *message.add_faults();
-    line.set_code(fault.code);
+    line.set_code(fault.code.text());
     line.set_root(fault.root);
     line.set_words(printable(fault.words));  // they may quote a path or a provider
     line.set_refuses(fault.refuses ? 1 : 0);
@@ -99,13 +99,14 @@ constexpr std::size_t longest_release = 64;
 Result<ReplicaHealth> read_replica(encoding::Reader& reader) {
   ReplicaHealth replica;
   QUORATE_TRY(replica.name, reader.text(max_name_length, "a replica's name"));
-  QUORATE_TRY(replica.state, reader.text(max_word_length, "a replica's state"));
+  QUORATE_TRY(const std::string state, reader.text(max_word_length, "a replica's state"));
+  replica.state = OpenEnum<ReplicaState>::from_text(state);
   QUORATE_TRY(replica.release, reader.text(longest_release, "a replica's release"));
   QUORATE_TRY(replica.heard_s, reader.u64("when a replica was heard"));
   QUORATE_TRY(const std::uint8_t is_self, reader.u8("whether a replica is the one that answers"));
   if (replica.name.empty())
     return fail(Code::malformed, "malformed health report from the node: a replica has no name");
-  if (!is_word(replica.state))
+  if (!is_word(state))
     return fail(Code::malformed,
                 "malformed health report from the node: a replica's state is malformed");
   if (is_self > 1)
@@ -129,7 +130,8 @@ Bytes encode_replicas(std::vector<ReplicaHealth> replicas) {
   encoding::Writer writer;
   writer.count(by_name.size());
   for (const auto& [name, replica] : by_name) {
-    writer.text(name).text(is_word(replica->state) ? replica->state : "unknown");
+    writer.text(name).text(is_word(replica->state.text()) ? replica->state.text()
+                                                          : wire::name(ReplicaState::unknown));
     writer.text(printable(replica->release).substr(0, longest_release));
     writer.u64(replica->heard_s).u8(replica->is_self ? 1 : 0);
   }

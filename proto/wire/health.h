@@ -14,30 +14,32 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "proto/wire/forward.h"
+#include "proto/wire/states.h"
 
 namespace quorate::wire {
 
+// proto/status/faults.toml explains these codes. Both nodes and clients report `clock_off`, because
+// a node can't tell whether its own clock is the wrong one.
+QUORATE_NAMED_ENUM(FaultCode, disk_unwritable, ledger_unavailable, clock_off, database_unavailable,
+                   proofs_missing, database_rolled_back, settings_differ, replica_down, no_profile,
+                   needs_fresh_list, bundle_split, list_ends, list_overdue, list_ahead, list_large,
+                   no_crl_profile, crl_refused, bundle_ends, bundle_expired, pinned_keys_stale,
+                   database_large, archive_damaged, upkeep_failed, horizon_behind, restart_needed,
+                   on_waiting_failed, changes_not_applied, older_release, starting, stalled);
+
+// A fault may also have the code with which the node refuses, such as `share_missing`.
+using HealthCode = OpenEnum<FaultCode, Code>;
+
 struct HealthFault {
-  std::string code;   // stable: proto/status/faults.toml
+  HealthCode code;
   std::string root;   // empty: it concerns all roots
   std::string words;  // the cause, then what to do. Whoever shows them puts the node's name first
   bool refuses = false;  // every request for that root; else it is a warning
-};
 
-inline constexpr std::string_view disk_unwritable = "disk_unwritable";
-// Nodes and clients both report it: a node can't tell whether its own clock is the wrong one.
-inline constexpr std::string_view clock_off = "clock_off";
-// Warnings of the process around a node's core.
-inline constexpr std::string_view restart_needed = "restart_needed";
-inline constexpr std::string_view on_waiting_failed = "on_waiting_failed";
-// A replica refuses for these. Its database can't be reached or is not safe to use; lacks commits;
-// waits for the proofs of other replicas; has other settings than this replica.
-inline constexpr std::string_view database_unavailable = "database_unavailable";
-inline constexpr std::string_view database_rolled_back = "database_rolled_back";
-inline constexpr std::string_view proofs_missing = "proofs_missing";
-inline constexpr std::string_view settings_differ = "settings_differ";
-// A warning: another replica does not serve.
-inline constexpr std::string_view replica_down = "replica_down";
+  // These test a prefix, so that they also classify the codes of a newer node.
+  bool is_about_list() const { return code.text().starts_with("list_"); }
+  bool is_about_bundle() const { return code.text().starts_with("bundle_"); }
+};
 
 // The newest revocation list that the node holds of a root.
 struct ListHealth {
@@ -51,10 +53,7 @@ struct ListHealth {
 // One process of a node that keeps its data in PostgreSQL.
 struct ReplicaHealth {
   std::string name;
-  // serving; silent (not heard for ten seconds); joining (not yet noted by all others); waiting
-  // (for its own proof or that of another); halted (it knows commits that the database lacks);
-  // other_settings; clock_off. Readers accept other words.
-  std::string state;
+  OpenEnum<ReplicaState> state;
   std::string release;
   std::uint64_t heard_s = 0;  // its last turn, by the clock of the database's server
   bool is_self = false;       // the one that answers

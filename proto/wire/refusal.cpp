@@ -1,10 +1,12 @@
 #include "proto/wire/refusal.h"
 
+#include "crypto/base/refusal_class.h"
+
 namespace quorate::node {
 namespace {
 
 Code travelling(Code code) {
-  if (number(code) >= 100) return code;
+  if (refusal_class(code) != RefusalClass::none) return code;
   if (code == Code::io || code == Code::ledger_rewritten) return Code::ledger_unavailable;
   if (code == Code::nonce_spent || code == Code::commitment_mismatch) return Code::nonce_unknown;
   if (code == Code::wrong_participants || code == Code::unknown_participant ||

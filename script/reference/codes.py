@@ -1,7 +1,7 @@
 """docs/reference/codes.md: every stable code, with its meaning and its remedy.
 
-Each family of codes has one table beside its C++. Enumerations are explained by comments. Codes that are strings are explained
-in a TOML file, and FAMILIES says how to find them in the C++. A code that means the same in several families needs one entry.
+Each family of codes has one table beside its C++. Numbered codes and a gateway's are explained by comments. The others are
+explained in a TOML file, and FAMILIES names their enums. A code that means the same in several families needs one entry.
 """
 
 import dataclasses
@@ -30,55 +30,34 @@ class Entry:
 
 
 @dataclasses.dataclass
-class Use:
-    """Each group of `pattern` is a code, in the files of `globs` that contain `marker`."""
-    globs: str
-    pattern: str
-    spelling: str = "{}"
-    marker: str = ""
-
-
-@dataclasses.dataclass
 class Family:
     title: str
     table: str
     introduction: str = ""
     context: str = ""  # begins an entry that stands under another family's heading
-    uses: tuple[Use, ...] = ()
+    enums: tuple[tuple[str, str], ...] = ()  # the header and the name of each enum that defines the codes
 
 
-CODE = r'"([a-z][a-z0-9_]*)"'
-EITHER = rf"(?:[\w()]+ \? {CODE} : )?{CODE}"
 NUMBERED = "crypto/base/codes.inc"
 GATEWAY = Family("Refusals of a gateway", "proto/attestation/decision.h",
                  "The caller gets status 403 and the code in `Quorate-Reason`. The gateway's log has the details in `why`.", "At a gateway")
 FAMILIES = (
     Family("Errors of the client", "client/operations/base/errors.toml",
            "These stand in `error.code` under `--json`, or after a node's name.", "From the client",
-           (Use("client/operations/**/*.cpp client/cli/**/*.cpp", rf"(?:\brejection\(|Exit::\w+,|\.code =) ?{EITHER}"),
-            Use("client/signing/*.cpp client/ceremony/*.cpp", r'case (?:Signer|Participant)Status::\w+: return "([a-z_ ]+)"'))),
+           (("client/operations/base/error.h", "CommandCode"), ("client/signing/report.h", "SignerStatus"),
+            ("client/ceremony/leader.h", "ParticipantStatus"))),
     Family("Faults of a node", "proto/status/faults.toml",
            "`quorate status` shows these under \"needs attention\". The node still signs, unless the entry says otherwise.", "As a fault",
-           (Use("proto/wire/health.h", rf"string_view \w+ = {CODE}"),
-            Use("node/**/*.cpp proto/status/*.cpp client/status/*.cpp",
-                rf'\{{ ?(?:{EITHER}|std::string\(name\(Code::(\w+)\)\)), (?:""|root),', marker="wire::HealthFault"),
-            Use("proto/status/overview.cpp", rf"\bwarn\( ?{CODE}"),
-            Use("node/server/page_server.cpp", rf"return (?:[^;?]*\? )?{CODE}"))),
+           (("proto/wire/health.h", "FaultCode"),)),
     Family("Notices about a root", "proto/status/notices.toml", "`quorate status` shows these with the root that they concern.",
-           "As a notice",
-           (Use("proto/status/root_life.cpp", rf"(?:Weight::\w+, |nodes\[\{{){EITHER},"),
-            Use("client/operations/doctor/following.cpp", rf"Weight::\w+, {CODE},"),
-            Use("client/operations/doctor/examine.cpp", rf"(?:Weight::\w+|note_failure\([^,]+), {CODE},", "trial_{}"))),
+           "As a notice", (("proto/status/overview.h", "NoticeCode"),)),
     Family("Findings of quorate doctor", "client/status/checks.toml", "`quorate doctor` also reports faults and notices.",
-           "From `quorate doctor`",
-           (Use("client/status/*.cpp", rf"Level::(?:problem|note), {EITHER},"),
-            Use("client/status/doctor_checks.cpp", rf"not_admitted\( ?facts, \w+, {CODE},"),
-            Use("client/status/policy_differences.cpp", rf"Difference::Of::\w+ \? {CODE} : {CODE}", "{}_differs"))),
+           "From `quorate doctor`", (("client/status/doctor_checks.h", "CheckCode"),)),
     Family("Findings of an audit", "client/audit/findings.toml",
            "If a finding proves harmless, run `quorate audit explain ID --reason TEXT`. Later audits still list it, and pass.",
-           "In an audit", (Use("client/audit/finding.cpp", rf"case Kind::\w+: return {CODE}"),)),
+           "In an audit", (("client/audit/finding.h", "Kind"),)),
     Family("States of a replica", "node/replication/states.toml", "`quorate status` and `quorate-node database status` show these.",
-           "As a replica's state", (Use("node/replication/rows.cpp", rf"return {CODE};"),)),
+           "As a replica's state", (("proto/wire/states.h", "ReplicaState"),)),
 )
 
 
@@ -120,22 +99,25 @@ def read_tables(root: pathlib.Path) -> list[tuple[Family, list[Entry]]]:
     return tables
 
 
-def find_codes(root: pathlib.Path, use: Use) -> set[str]:
-    sources = (" ".join(file.read_text().split()) for glob in use.globs.split() for file in root.glob(glob))
-    return {use.spelling.format(code) for source in sources if use.marker in source
-            for found in re.finditer(use.pattern, source) for code in found.groups() if code}
+def find_codes(root: pathlib.Path, header: str, enum: str) -> set[str]:
+    text = re.sub(r"//.*", "", (root / header).read_text())
+    definition = re.search(rf"QUORATE_NAMED_ENUM\({enum},([^)]*)|enum class {enum}\b[^{{;]*\{{([^}}]*)", text)
+    if not definition:
+        raise SystemExit(f"script/docs: {header} does not define {enum}")
+    return set(re.findall(r"\w+", definition[1] or definition[2]))
 
 
 def check(root: pathlib.Path, tables: list[tuple[Family, list[Entry]]]) -> None:
-    explained = {entry.code for _, entries in tables for entry in entries}
+    # The status `not_asked` is printed with a space.
+    explained = {entry.code.replace(" ", "_") for _, entries in tables for entry in entries}
     mistakes = []
     for family, entries in tables:
         mistakes += [f"{family.table}: {one.code} needs a meaning and a remedy" for one in entries if not (one.meaning and one.remedy)]
-        if family.uses:
-            used = {code for use in family.uses for code in find_codes(root, use)}
+        if family.enums:
+            used = {code for header, enum in family.enums for code in find_codes(root, header, enum)}
             mistakes += [f"{family.table}: add {code}, which the C++ has" for code in sorted(used - explained)]
-            mistakes += [f"{family.table}: the C++ lacks {one.code}, or FAMILIES in script/reference/codes.py does not find it"
-                         for one in entries if one.code not in used]
+            mistakes += [f"{family.table}: the C++ lacks {one.code}"
+                         for one in entries if one.code.replace(" ", "_") not in used]
     if mistakes:
         raise SystemExit("\n".join(mistakes))
 

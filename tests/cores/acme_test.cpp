@@ -82,8 +82,8 @@ TEST_F(AcmeNodes, OnlyAClientWithTheRoleHasThemStampOrLook) {
 
 TEST_F(AcmeNodes, ANodeWithoutItsProberTakesNoOrderAndSaysSo) {
   const auto warns = [&] {
-    return std::ranges::count(hosts[0]->core().report_health(now()).faults, "prober_unavailable",
-                              &wire::HealthFault::code) == 1;
+    return std::ranges::count(hosts[0]->core().report_health(now()).faults,
+                              Code::prober_unavailable, &wire::HealthFault::code) == 1;
   };
   const acme::Order order = order_of(order_params_for());
   hosts[0]->core().prober_checked(fail(Code::unreachable, "no such file"));

@@ -125,7 +125,7 @@ TEST_F(Certificates, ABackupFromBeforeItJoinedLearnsOfTheRootFromItsToken) {
   const auto joined = finish(reshare(root, 2, {0, 1, 3}));
   restore(3);
   step(3, calls::Activate{joined.certificate});
-  EXPECT_EQ(line_at(3).state, "share_missing");
+  EXPECT_EQ(line_at(3).state.text(), "share_missing");
   finish(reshare(joined.record, 2, {0, 1}));
   EXPECT_EQ(hosts[3]->token.keys(), 1U);
 }
@@ -137,7 +137,7 @@ TEST_F(Certificates, TheWrongBackupDestroysNoLivingShare) {
   const Record next = finish(proposal).record;
   clock_ms += day_ms;
   restore(0);
-  EXPECT_EQ(line_at(0).state, "rolled_back");
+  EXPECT_EQ(line_at(0).state.text(), "rolled_back");
   restore(0);
   EXPECT_EQ(signing(next, {0, 1}), "signed");
 }
@@ -180,7 +180,7 @@ TEST_F(Certificates, NorDoAdministratorsWithDealersOfTheirOwn) {
 TEST_F(Certificates, NorDoesWhoeverHeldAnImportedKey) {
   finish(import_of("old", {0, 1, 2}));
   EXPECT_EQ(step(0, calls::Activate{finish(import_of("old", {3, 4})).certificate}), "base_differs");
-  EXPECT_EQ(line_at(0, "old").state, "active");
+  EXPECT_EQ(line_at(0, "old").state.text(), "active");
 }
 
 TEST_F(Certificates, OfTwoResharesOfOneBaseTheNewerEndsTheOlder) {
@@ -229,7 +229,7 @@ TEST_F(Certificates, ConfirmingAReshareKeepsTheShareOfACreationThatWasNotShown) 
   step(2, calls::Activate{created});
   certify(reshare(verify(created).value(), 2, {0, 1, 2}));
   step(1, calls::Activate{created});
-  EXPECT_EQ(line_at(1, "other").state, "active");
+  EXPECT_EQ(line_at(1, "other").state.text(), "active");
 }
 
 TEST_F(Certificates, NobodyDealsFromAnEpochThatIsOver) {

@@ -147,7 +147,7 @@ TEST_F(Following, AHiddenChangeIsNotCalledInForce) {
   apply({dismissal("carol")});
   EXPECT_EQ(last_is_in_force(olga_), "field_not_allowed");
   EXPECT_EQ(std::ranges::count(host().core().report_health(world_.now()).faults,
-                               "changes_not_applied", &wire::HealthFault::code),
+                               wire::FaultCode::changes_not_applied, &wire::HealthFault::code),
             1);
   EXPECT_THAT(host().core().take_alarms(),
               ::testing::Contains(::testing::HasSubstr("keeps its own carol")));

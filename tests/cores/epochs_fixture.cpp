@@ -153,7 +153,7 @@ node::RootLine EpochsFixture::line_at(std::size_t host, const std::string& name)
   for (const node::RootLine& line : describe(host).roots) {
     if (ceremony::decode_epoch_record(line.record)->root == name) return line;
   }
-  return {{}, "none"};
+  return {{}, OpenEnum<wire::RootState>::from_text("none")};
 }
 
 std::string EpochsFixture::signing(const Record& record, const Hosts& signers) {

@@ -43,7 +43,7 @@ TEST_F(HandingOver, NewcomersAndThoseWhoStayWaitAlsoAfterARestartAndARefresh) {
   const std::vector notes = {note_of(1, moved.transcript), note_of(2, moved.transcript)};
   for (const std::size_t host : Hosts{0, 3}) {
     restart(host);
-    EXPECT_EQ(line_at(host).state, "handover_pending");
+    EXPECT_EQ(line_at(host).state.text(), "handover_pending");
     EXPECT_EQ(signing(refreshed, {host}), "handover_pending");
     EXPECT_EQ(bring(host, moved, notes), "done");
     restart(host);

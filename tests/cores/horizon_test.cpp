@@ -65,7 +65,7 @@ class Horizon : public ::testing::Test {
   std::vector<std::string> faults(const node::Now& now) {
     std::vector<std::string> codes;
     for (const wire::HealthFault& fault : alpha().core().report_health(now).faults)
-      codes.push_back(fault.code);
+      codes.push_back(fault.code.text());
     return codes;
   }
 

@@ -121,7 +121,7 @@ bool loses_its_share_between_confirm_and_activation() {
   ceremony.world.start(0);
   EXPECT_TRUE(ceremony.activates());
   const node::Answer answer = ceremony.world.call(0, node::Describe{});
-  return std::get<node::Description>(answer).roots.at(0).state == "share_missing";
+  return std::get<node::Description>(answer).roots.at(0).state == wire::RootState::share_missing;
 }
 
 bool takes_a_certificate_that_not_all_confirmed() {

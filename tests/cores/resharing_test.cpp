@@ -55,7 +55,7 @@ TEST_F(Resharing, WhoIsToBeEvictedCannotStopItByCheatingOneReceiver) {
   ASSERT_EQ(done.remarks.size(), 1U);
   EXPECT_EQ(ceremony::text(done.remarks[0]), "alpha guilty: gave delta a wrong share");
   EXPECT_EQ(signing(done.record, {2, 3}), "signed");
-  EXPECT_EQ(line_at(0).state, "removed");
+  EXPECT_EQ(line_at(0).state.text(), "removed");
 }
 
 TEST_F(Resharing, NorByAnyOtherAnswerToAnyStep) {

@@ -29,7 +29,7 @@ TEST_F(Retiring, ADrillNamesWhoAskedAndEndsByItself) {
   EXPECT_TRUE(line_at(0).life.turned_away.empty());
   EXPECT_EQ(signing(root, {0, 1}), "root_retired");
   restart(0);
-  EXPECT_EQ(line_at(0).state, "retiring");
+  EXPECT_EQ(line_at(0).state.text(), "retiring");
   clock_ms += 3'600'000;
   EXPECT_EQ(signing(root, {0, 1}), "signed");
   EXPECT_EQ(line_at(0).life.turned_away, std::vector<std::string>{"desk"});
@@ -57,7 +57,7 @@ TEST_F(Retiring, AllShareKeysGoAfterAWeekAndNothingBringsTheRootBack) {
   hosts[0]->core().handle({}, now());
   EXPECT_EQ(hosts[0]->token.keys(), 1U);
   restart(0);
-  EXPECT_EQ(line_at(0).state, "retired");
+  EXPECT_EQ(line_at(0).state.text(), "retired");
   for (const ceremony::Call& what :
        std::vector<ceremony::Call>{calls::Activate{withheld}, word(What::take_back),
                                    opening(reshare(root, 2, {0, 1})), opening(creation("files"))}) {

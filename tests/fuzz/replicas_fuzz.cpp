@@ -8,12 +8,14 @@ namespace quorate::fuzz {
 void replicas(ByteView input) {
   // As what a database's administrator wrote into a row: whatever that is, clients can read it.
   const std::string text(text_of(input));
-  QUORATE_INVARIANT(wire::decode_replicas(wire::encode_replicas({{text, text, text}})).has_value());
+  const auto state = OpenEnum<wire::ReplicaState>::from_text(text);
+  QUORATE_INVARIANT(
+      wire::decode_replicas(wire::encode_replicas({{text, state, text}})).has_value());
 
   const auto all = wire::decode_replicas(input);
   if (!all) return refused(all.error(), {Code::malformed, Code::too_large});
   same(wire::encode_replicas(*all), input);
-  for (const wire::ReplicaHealth& one : *all) printable(one.name + one.state + one.release);
+  for (const wire::ReplicaHealth& one : *all) printable(one.name + one.state.text() + one.release);
 }
 
 }  // namespace quorate::fuzz

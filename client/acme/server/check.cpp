@@ -8,6 +8,7 @@
 #include "client/rpc/acme_asks.h"
 #include "client/rpc/node_connections.h"
 #include "crypto/base/printable.h"
+#include "crypto/base/refusal_class.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/acme/evidence.h"
 #include "proto/acme/order.h"
@@ -60,7 +61,8 @@ struct CheckedNode {
     }
     const std::optional<Code> known = code_of_number(refused->code);
     const bool is_about_name = known == Code::dns_failed || known == Code::connection_failed;
-    part = refused->code < 400 || is_about_name ? Part::refuses : Part::away;
+    part =
+        !is_about_node(refusal_class(refused->code)) || is_about_name ? Part::refuses : Part::away;
     if (known == Code::proof_absent) part = Part::does_it;
     code = known ? std::string(quorate::name(*known)) : std::to_string(refused->code);
     reason = printable(refused->reason);
@@ -153,7 +155,7 @@ CheckedRoot unchecked(const operations::CommandError& error) {
   CheckedRoot root{error.exit, printable(error.what)};
   for (const operations::NodeOutcome& outcome : error.nodes) {
     CheckedNode& node = root.nodes.emplace_back(CheckedNode{outcome.node});
-    node.code = outcome.code;
+    node.code = outcome.code.text();
     node.reason = printable(outcome.reason);
   }
   return root;
@@ -244,7 +246,7 @@ bool stops_every_order(const rpc::AcmeRefusal& refusal) {
   // A missing role, a profile without `acme` and an account that is not listed share one code.
   if (is(Code::requester_not_allowed)) return !reasons::has(refusal.reason, reasons::in_no_group);
   return is(Code::profile_unknown, Code::validity_not_allowed, Code::option_not_allowed) ||
-         (refusal.code >= 400 && !is(Code::busy));
+         (is_about_node(refusal_class(refusal.code)) && !is(Code::busy));
 }
 
 }  // namespace

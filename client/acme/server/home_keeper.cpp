@@ -43,8 +43,8 @@ void demand_acme(const std::vector<rpc::NodeDescription>& answers, status::Statu
     if (!description->features.contains(encoding::acme_feature)) {
       problem = "its release does not support ACME";
       std::ranges::find(report.nodes, node.name, &status::NodeStatus::name)->problem = problem;
-    } else if (std::ranges::count(description->health.faults, problem, &wire::HealthFault::code) ==
-               0) {
+    } else if (std::ranges::count(description->health.faults, wire::HealthCode::from_text(problem),
+                                  &wire::HealthFault::code) == 0) {
       continue;
     }
     for (status::RootStatus& root : report.roots) {

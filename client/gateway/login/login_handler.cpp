@@ -51,7 +51,7 @@ Answer nothing_but(std::string_view method) {
   return {405, "", "", {{"Allow", std::string(method)}}};
 }
 
-Failure failure_of(const Error& error) { return {std::string(name(error.code)), error.message}; }
+Failure failure_of(const Error& error) { return {error.code, error.message}; }
 
 }  // namespace
 
@@ -123,7 +123,8 @@ std::variant<Answer, Waiter> LoginHandler::start(const Site& site, const Request
   Destination page = destination_in(request.query);
   std::optional<LoginTarget> login_target = find_aim_(site, page);
   if (!login_target) {
-    return pages_.failed(site, page.target, {"resource", "Nobody has access to " + page.path}, {});
+    return pages_.failed(site, page.target,
+                         {attestation::Reason::resource, "Nobody has access to " + page.path}, {});
   }
   // The way back is by GET, and there may be nothing to see where a form was sent to.
   if (page.method != "GET" && !find_aim_(site, {page.target, page.path, "GET"})) page = {};
@@ -157,7 +158,7 @@ std::variant<Answer, Waiter> LoginHandler::come_back(const Site& site, const Req
   return pages_.failed(
       site, "/",
       browser.empty()
-          ? Failure{"expired", "This browser did not start the login, or does not keep cookies"}
+          ? Failure{Code::expired, "This browser did not start the login, or does not keep cookies"}
           : failure_of(id.error()),
       {});
 }
@@ -166,7 +167,7 @@ std::optional<Answer> LoginHandler::answer(const Waiter& waiter, WaitState state
   const Login* login = logins_.find(waiter.login, waiter.browser, now);
   if (login == nullptr || login->site != waiter.site || !login->has_ticket(waiter.ticket)) {
     return pages_.failed(*waiter.site, waiter.to,
-                         {"expired", "This login is unknown or has expired"}, {});
+                         {Code::expired, "This login is unknown or has expired"}, {});
   }
   const Site& site = *login->site;
   std::optional<Answer> out;
@@ -215,7 +216,8 @@ std::optional<gateway::Visitor> LoginHandler::visitor(std::string_view host,
 Answer LoginHandler::show_sessions(const Site& site, const Request& request, Moment now) {
   const auto all =
       sessions_.all_of(cookie_id(request, Cookie::session, site), site.url, now.unix_s);
-  if (!all) return pages_.failed(site, "/", {"busy", "This gateway can't read its sessions"}, {});
+  if (!all)
+    return pages_.failed(site, "/", {Code::busy, "This gateway can't read its sessions"}, {});
   return all->empty() ? pages_.welcome(site, "to=/") : pages_.sessions(*all, now.unix_s);
 }
 

@@ -64,8 +64,8 @@ bool Login::has_ticket(const std::string& presented) const { return is_same(tick
 
 bool Login::is_refused() const {
   if (!failure) return false;
-  if (failure->code != "rule_unmet")
-    return failure->code == "access_denied" || failure->code == "revoked";
+  if (failure->code != attestation::Reason::rule_unmet)
+    return failure->code == ProviderError::access_denied || failure->code == Code::revoked;
   return has_refusal(*this, Code::requester_not_allowed) || has_refusal(*this, Code::revoked);
 }
 
@@ -105,7 +105,9 @@ Result<std::uint64_t> Logins::returned(const std::string& browser, const std::st
   login->old_cookie = old_cookie;
   const bool is_named = returned.issuer.has_value();
   if (is_named ? *returned.issuer != settings_.provider.identifier : endpoints.names_itself) {
-    fail_with(*login, {"token_issuer", "the response is from a different identity provider"}, now);
+    fail_with(*login,
+              Failure{Code::token_issuer, "the response is from a different identity provider"},
+              now);
   } else if (!returned.error.empty()) {
     on_error(*id, *login, returned.error, now);
   } else {
@@ -120,19 +122,20 @@ Result<std::uint64_t> Logins::returned(const std::string& browser, const std::st
 
 // The provider sends the browser back without a code.
 void Logins::on_error(std::uint64_t id, Login& login, const std::string& error, Moment now) {
+  const bool is_denied = FailureCode::from_text(error) == ProviderError::access_denied;
   // A provider that would have to show something has many names for that, and one that does not
   // know `prompt` answers with others.
-  if (login.prompt == Prompt::silent && error != "access_denied") {
+  if (login.prompt == Prompt::silent && !is_denied) {
     login.prompt = Prompt::usual;
     send_away(id, login, now);
     return;
   }
   const std::string& name = settings_.label;
   fail_with(login,
-            error == "access_denied"
-                ? Failure{"access_denied", name + " did not let you in, or you cancelled the login"}
-                : Failure{"provider_unavailable",
-                          name + " returned an error: " + oidc::format_error(error)},
+            is_denied ? Failure{ProviderError::access_denied,
+                                name + " did not let you in, or you cancelled the login"}
+                      : Failure{Code::provider_unavailable,
+                                name + " returned an error: " + oidc::format_error(error)},
             now);
 }
 
@@ -205,10 +208,10 @@ void Logins::send_away(std::uint64_t id, Login& login, Moment now) {
   }
   if (!endpoints) return fail_with(login, endpoints.error(), now);
   if (++login.flows > limits_.flows) {
-    return fail_with(
-        login,
-        {"provider_unavailable", settings_.label + " returned a different user on each attempt"},
-        now);
+    return fail_with(login,
+                     Failure{Code::provider_unavailable,
+                             settings_.label + " returned a different user on each attempt"},
+                     now);
   }
   login.flow = login.statement ? oidc::AuthorizationFlow::draw(entropy_, nonce_of(*login.statement))
                                : oidc::AuthorizationFlow::draw(entropy_);
@@ -269,7 +272,8 @@ void Logins::gathered(std::uint64_t id, const std::variant<std::string, Failure>
     return sessions.open(cookie_id(login->secret), login->old_cookie,
                          Session::of(login->site->url, access, std::get<std::string>(outcome)));
   });
-  if (!opened) return fail_with(*login, {"busy", "This gateway can't store your session"}, now);
+  if (!opened)
+    return fail_with(*login, Failure{Code::busy, "This gateway can't store your session"}, now);
   remember(*login, now);
   // For as long as the browser may need to fetch its cookie, and once more if the answer was lost.
   login->cookie_until_ms = now.steady_ms + limits_.work_ms;
@@ -287,7 +291,7 @@ const Login* Logins::find(std::uint64_t id, const std::string& browser, Moment n
     logins_.erase(found);
     return nullptr;
   }
-  fail_with(login, {"timed_out", "this took too long"}, now);
+  fail_with(login, Failure{Code::timed_out, "this took too long"}, now);
   return &login;
 }
 
@@ -402,7 +406,7 @@ void Logins::fail_with(Login& login, Failure failure, Moment now) {
 }
 
 void Logins::fail_with(Login& login, const Error& error, Moment now) {
-  fail_with(login, Failure{std::string(name(error.code)), error.message}, now);
+  fail_with(login, Failure{error.code, error.message}, now);
 }
 
 }  // namespace quorate::login

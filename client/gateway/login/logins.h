@@ -28,6 +28,8 @@
 
 #include "client/gateway/login/sessions.h"
 #include "client/gateway/login/settings.h"
+#include "crypto/base/open_enum.h"
+#include "proto/attestation/decision.h"
 #include "proto/oidc/login_flows.h"
 #include "proto/statement/evidence.h"
 
@@ -55,8 +57,14 @@ struct Root {
   std::string reason = {};  // for a person
 };
 
+// The error with which a provider reports that it, or the person, declined the login (RFC 6749,
+// section 4.1.2.1).
+QUORATE_NAMED_ENUM(ProviderError, access_denied);
+
+using FailureCode = OpenEnum<Code, attestation::Reason, ProviderError>;
+
 struct Failure {
-  std::string code;  // a name of crypto/base/code.h, or a reason of proto/attestation/decision.h
+  FailureCode code;
   std::string why;
 };
 

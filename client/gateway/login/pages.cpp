@@ -99,43 +99,46 @@ std::string logout_form() {
 }
 
 struct Advice {
-  std::string_view code;
+  FailureCode code;
   unsigned status;
   std::string_view headline;
   std::string_view text;
 };
-// By code: what to do is never in the message itself, which may come from a root.
-constexpr std::array<Advice, 12> advices = {{
-    {"access_denied", 403, "You were not logged in", "If that was a mistake, try again."},
-    {"expired", 400, "This login has expired",
-     "A login works once, for ten minutes, in the browser that started it. Start a new one."},
-    {"malformed", 400, "This link does not work", "Begin a new login."},
-    {"timed_out", 504, "This took too long",
-     "Try again. If that does not help, tell the people who run this service."},
-    {"provider_unavailable", 503, "Login is currently unavailable",
-     "Try again in a minute. If that does not help, tell the people who run this service."},
-    {"too_few_nodes", 503, "Too few authorization servers can be reached",
-     "Try again in a minute. If that does not help, tell the people who run this service."},
-    {"unreachable", 503, "The authorization servers can\u2019t be reached",
-     "Try again in a minute. If that does not help, tell the people who run this service."},
-    {"busy", 503, "This service is busy", "Try again in a minute."},
-    {"rule_unmet", 403, "Your access was not approved",
-     "If a root refused, give its code to the people who run it. If one can\u2019t be reached, "
-     "trying again may help."},
-    {"revoked", 403, "Your access was revoked",
-     "Trying again won\u2019t help. Ask the people who run this service."},
-    {"revocation_stale", 503, "Nobody can get in now",
-     "This service has no current revocation list, so it lets nobody in. Tell the people who run "
-     "it."},
-    {"bundle_old", 503, "Nobody can get in now", "Tell the people who run this service."},
-}};
-constexpr Advice otherwise = {"", 403, "You can\u2019t get in",
-                              "Give this code to the people who run this service."};
 
-Advice advice_for(std::string_view code) {
-  const auto* found = std::find_if(advices.begin(), advices.end(),
-                                   [&](const Advice& advice) { return advice.code == code; });
-  return found == advices.end() ? otherwise : *found;
+Advice general_advice() {
+  return {{}, 403, "You can\u2019t get in", "Give this code to the people who run this service."};
+}
+
+// The code selects the advice. A failure's message never does, because it may come from a root.
+Advice advice_for(const FailureCode& code) {
+  static const std::array<Advice, 12> advices = {{
+      {ProviderError::access_denied, 403, "You were not logged in",
+       "If that was a mistake, try again."},
+      {Code::expired, 400, "This login has expired",
+       "A login works once, for ten minutes, in the browser that started it. Start a new one."},
+      {Code::malformed, 400, "This link does not work", "Begin a new login."},
+      {Code::timed_out, 504, "This took too long",
+       "Try again. If that does not help, tell the people who run this service."},
+      {Code::provider_unavailable, 503, "Login is currently unavailable",
+       "Try again in a minute. If that does not help, tell the people who run this service."},
+      {Code::too_few_nodes, 503, "Too few authorization servers can be reached",
+       "Try again in a minute. If that does not help, tell the people who run this service."},
+      {Code::unreachable, 503, "The authorization servers can\u2019t be reached",
+       "Try again in a minute. If that does not help, tell the people who run this service."},
+      {Code::busy, 503, "This service is busy", "Try again in a minute."},
+      {attestation::Reason::rule_unmet, 403, "Your access was not approved",
+       "If a root refused, give its code to the people who run it. If one can\u2019t be reached, "
+       "trying again may help."},
+      {Code::revoked, 403, "Your access was revoked",
+       "Trying again won\u2019t help. Ask the people who run this service."},
+      {attestation::Reason::revocation_stale, 503, "Nobody can get in now",
+       "This service has no current revocation list, so it lets nobody in. Tell the people who run "
+       "it."},
+      {attestation::Reason::bundle_old, 503, "Nobody can get in now",
+       "Tell the people who run this service."},
+  }};
+  const auto* const found = std::ranges::find(advices, code, &Advice::code);
+  return found == advices.end() ? general_advice() : *found;
 }
 
 std::string format_minutes(std::uint64_t seconds) {
@@ -208,17 +211,19 @@ Answer Pages::failed(const Site& site, const std::string& to, const Failure& fai
               "<p>" + escape(failure.why) + ".</p>\n" + list_of(roots) + "<p>" +
                   escape(advice.text) + "</p>\n" + button_to(login_path, to, "Try again") +
                   "\n<p class=\"soft\">At " + escape(site.host) + ". Code: <code>" +
-                  escape(failure.code) + "</code></p>");
+                  escape(failure.code.text()) + "</code></p>");
 }
 
-Answer Pages::refused(const std::string& code) {
-  const Advice advice = code == "malformed" || code == "expired" ? otherwise : advice_for(code);
-  return page(
-      403, std::string(advice.headline),
-      "<p>" + escape(advice.text) + "</p>\n<p class=\"soft\">Code: <code>" + escape(code) +
-          "</code></p>" +
-          (code == "revoked" ? "\n<p><a href=\"" + std::string(logout_path) + "\">Log out</a></p>"
-                             : ""));
+Answer Pages::refused(const std::string& code_name) {
+  const auto code = FailureCode::from_text(code_name);
+  const Advice advice =
+      code == Code::malformed || code == Code::expired ? general_advice() : advice_for(code);
+  return page(403, std::string(advice.headline),
+              "<p>" + escape(advice.text) + "</p>\n<p class=\"soft\">Code: <code>" +
+                  escape(code_name) + "</code></p>" +
+                  (code == Code::revoked
+                       ? "\n<p><a href=\"" + std::string(logout_path) + "\">Log out</a></p>"
+                       : ""));
 }
 
 Answer Pages::sessions(const std::vector<Session>& all, std::uint64_t now_s) const {

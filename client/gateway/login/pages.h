@@ -34,7 +34,7 @@ class Pages {
   // The same for a known browser: it goes on by itself.
   Answer passing_through(const std::string& query) const;
   // The gateway refuses a request for this reason.
-  static Answer refused(const std::string& code);
+  static Answer refused(const std::string& code_name);
   // The roots are being asked; loads itself again each second.
   Answer waiting(const Login& login) const;
   // Why not, which root said so, and what one can do.

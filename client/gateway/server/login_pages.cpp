@@ -178,20 +178,19 @@ void LoginPages::admit(const Gather& task, const std::string& envelope) {
   question.resource = task.login_target.resource;
   question.action = task.login_target.action;
   question.new_login = gateway::NewLogin{envelope, task.thumbprint};
-  gateway_.judge(std::move(question),
-                 [this, id = task.login, envelope](const gateway::Verdict& verdict) {
-                   std::variant<std::string, Failure> outcome = envelope;
-                   if (verdict.kind == gateway::Verdict::Kind::refused) {
-                     outcome = Failure{std::string(attestation::name(verdict.reason)),
-                                       "The roots vouch for you, but this gateway denied access"};
-                   } else if (verdict.kind != gateway::Verdict::Kind::allowed) {
-                     outcome = Failure{"busy", "This gateway can't check access at the moment"};
-                   }
-                   boost::asio::post(io_, [this, id, outcome] {
-                     handler_.logins().gathered(id, outcome, now());
-                     go_on();
-                   });
-                 });
+  gateway_.judge(std::move(question), [this, id = task.login,
+                                       envelope](const gateway::Verdict& verdict) {
+    std::variant<std::string, Failure> outcome = envelope;
+    if (verdict.kind == gateway::Verdict::Kind::refused) {
+      outcome = Failure{verdict.reason, "The roots vouch for you, but this gateway denied access"};
+    } else if (verdict.kind != gateway::Verdict::Kind::allowed) {
+      outcome = Failure{Code::busy, "This gateway can't check access at the moment"};
+    }
+    boost::asio::post(io_, [this, id, outcome] {
+      handler_.logins().gathered(id, outcome, now());
+      go_on();
+    });
+  });
 }
 
 std::optional<gateway::Visitor> LoginPages::visitor(const gateway::Question& question) {

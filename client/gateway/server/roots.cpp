@@ -11,7 +11,7 @@ namespace {
 
 using attest::RootOutcome;
 
-Failure failure_of(const Error& error) { return {std::string(name(error.code)), error.message}; }
+Failure failure_of(const Error& error) { return {error.code, error.message}; }
 
 Root::State state_of(RootOutcome::Kind kind) {
   switch (kind) {
@@ -174,7 +174,7 @@ void Roots::compose(const Params& params, std::function<void(Result<Bytes>)> don
 
 void Roots::gather(Gather order, Listener listener) {
   if (waiting_.size() >= limits_.waiting) {
-    return listener.done(Failure{"busy", "too many people are logging in at this moment"});
+    return listener.done(Failure{Code::busy, "too many people are logging in at this moment"});
   }
   waiting_.emplace_back(std::move(order), std::move(listener));
   start_waiting();
@@ -188,7 +188,7 @@ void Roots::start_waiting() {
         gatherings_.emplace_back(Gathering{std::move(order), std::move(listener)});
     inquire([this, &gathering](const Facts* facts) {
       if (facts != nullptr) return start(gathering, *facts);
-      finish(gathering, Failure{"busy", "this gateway has only just started"});
+      finish(gathering, Failure{Code::busy, "this gateway has only just started"});
     });
   }
 }
@@ -231,7 +231,8 @@ void Roots::start(Gathering& gathering, const Facts& facts) {
          const bool is_outage =
              gathered.lacks_only_reach &&
              std::ranges::count(gathering.roots, Root::State::refused, &Root::state) == 0;
-         finish(gathering, Failure{is_outage ? "too_few_nodes" : "rule_unmet",
+         finish(gathering, Failure{is_outage ? FailureCode(Code::too_few_nodes)
+                                             : attestation::Reason::rule_unmet,
                                    "Too few of the required roots vouched for you"});
        }});
   if (!work) return finish(gathering, failure_of(work.error()));

@@ -83,7 +83,7 @@ class AccessRun {
                                   ", which is not what a gateway of this release would send"},
           "ask whoever runs the site");
     return rejection(
-        "refused",
+        CommandCode::refused,
         "the gateway of " + target_.site.url + " refuses: " + word + "; vouched for by " +
             vouchers_ + absent_,
         word == "rule_unmet"
@@ -176,7 +176,7 @@ class AccessRun {
     const auto twice = std::ranges::adjacent_find(
         offers, {}, [](const attest::Offer& offer) { return offer.profile.name; });
     if (twice != offers.end())
-      return rejection("refused",
+      return rejection(CommandCode::refused,
                        "the profile " + twice->profile.name + " differs between " +
                            joined(twice->roots) + " and " + joined((twice + 1)->roots),
                        "their operators must make it the same");

@@ -313,20 +313,20 @@ Path attestation_file(const home::Home& home, const attestation::Envelope& envel
 }
 
 std::string advice(const attest::Gathered& gathered) {
-  const auto has = [&](std::string_view code) {
-    return std::ranges::any_of(gathered.roots,
-                               [&](const attest::RootOutcome& root) { return root.code == code; });
+  const auto has = [&](Code code) {
+    return std::ranges::any_of(
+        gathered.roots, [&](const attest::RootOutcome& root) { return root.code == name(code); });
   };
   if (gathered.lacks_only_reach) {
     return "start the nodes that are missing, or ask their operators; `quorate status` shows them";
   }
-  if (has(name(Code::unknown_root))) {
+  if (has(Code::unknown_root)) {
     return "--quorum names the client home of a quorum that has the missing root";
   }
-  if (has(name(Code::field_not_allowed))) {
+  if (has(Code::field_not_allowed)) {
     return "the reason says what the nodes expect; correct --sub, --profile, --aud, --res or --act";
   }
-  if (has(name(Code::key_unknown))) {
+  if (has(Code::key_unknown)) {
     return "--vouch names the key of a person who vouches; it may also be in an ssh-agent";
   }
   return "ask for something that the roots allow, or ask their operators to change the profile in "
@@ -335,14 +335,15 @@ std::string advice(const attest::Gathered& gathered) {
 
 CommandError rule_unmet(const attest::Gathered& gathered) {
   const std::string vouched = format_vouchers(gathered);
-  CommandError out{
-      gathered.lacks_only_reach ? Exit::too_few : Exit::refused,
-      gathered.lacks_only_reach ? std::string(name(Code::too_few_nodes)) : "rule_unmet",
-      "the policy's rule is not met: vouched for by " +
-          (vouched.empty() ? std::string("none of the roots") : vouched + " alone"),
-      advice(gathered)};
+  CommandError out{gathered.lacks_only_reach ? Exit::too_few : Exit::refused,
+                   gathered.lacks_only_reach
+                       ? ErrorCode(Code::too_few_nodes)
+                       : ErrorCode::from_text(name(attestation::Reason::rule_unmet)),
+                   "the policy's rule is not met: vouched for by " +
+                       (vouched.empty() ? std::string("none of the roots") : vouched + " alone"),
+                   advice(gathered)};
   for (const attest::RootOutcome& root : gathered.roots) {
-    const std::string code = root.code.empty() ? std::string(attest::name(root.kind)) : root.code;
+    const auto code = NodeCode::from_text(root.code.empty() ? attest::name(root.kind) : root.code);
     out.nodes.push_back({root.root, code, root.reason});
   }
   return out;
@@ -483,7 +484,7 @@ CommandResult<CommandError> shortfall_of(const home::Home& home, const attest::G
   QUORATE_CHECK(home::write_file(saved_path, attestation::write(gathered.envelope) + "\n", 0600,
                                  home::Existing::replace));
   problem.exit = Exit::refused;
-  problem.code = "pending";
+  problem.code = CommandCode::pending;
   problem.next = "the approvers that the nodes name run " + approvals +
                  "`, then `quorate attest --policy " + display(policy_file) + " --from " +
                  display(saved_path) + " -o OUT`";

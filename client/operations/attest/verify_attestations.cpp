@@ -54,7 +54,7 @@ CommandResult<TrustFacts> read_trust_facts(const VerifyAttestationParams& params
   if (!stored_trust) {
     CommandError reason = std::move(stored_trust).error();
     // Only if the home has no bundle; an expired or split one must not be skipped.
-    if (reason.code == name(Code::usage)) {
+    if (reason.code == Code::usage) {
       reason.next +=
           "; --not-demanded bundle,revocation verifies like a gateway that does not require them";
     }

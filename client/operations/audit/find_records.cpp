@@ -191,7 +191,7 @@ CommandResult<StoredStatement> fetch_statement(Client& client, const std::string
   QUORATE_TRY(const ledger::Hash whole, whole_request_id(client, id));
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   auto none = rejection(
-      "not_kept", "no node returned the statement of this request",
+      CommandCode::not_kept, "no node returned the statement of this request",
       "nodes keep the statements of approved certificates and releases, except "
       "rpm packages and those of Nix and cosign above 8 KiB, until an operator erases them");
   const rpc::TrustDocumentQuery wanted{std::string(statement::stored_statement_type),
@@ -199,8 +199,7 @@ CommandResult<StoredStatement> fetch_statement(Client& client, const std::string
   for (const auto& [node, holding] :
        query_trust_documents(*quorum, wanted, client.options().timeout())) {
     if (!holding)
-      none.value().nodes.push_back(
-          {node.name, std::string(name(holding.error().code)), holding.error().message});
+      none.value().nodes.push_back({node.name, holding.error().code, holding.error().message});
     if (!holding || !holding->envelope || !is_statement_of(*holding->envelope, whole)) continue;
     QUORATE_TRY(statement::Statement stored, statement::parse(holding->envelope->payload));
     return StoredStatement{whole, node.name, std::move(stored)};

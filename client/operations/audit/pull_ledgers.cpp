@@ -257,8 +257,7 @@ class Pulling {
   }
 
   void give_up(Puller& puller, const Error& error) {
-    puller.report.problem =
-        NodeOutcome{puller.node.name, std::string(name(error.code)), error.message};
+    puller.report.problem = NodeOutcome{puller.node.name, error.code, error.message};
     puller.report.is_cut_short =
         ends_ && error.code == Code::timed_out && puller.pull.target_size() > 0;
     puller.link->forget();
@@ -520,7 +519,7 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullFor purpose, PullTime
     report.is_retired = node->is_retired;
     report.is_locked = !locks.contains(node->name);
     if (left) {
-      report.problem = NodeOutcome{owner.name, std::string(name(left->code)), left->message};
+      report.problem = NodeOutcome{owner.name, left->code, left->message};
       report.is_cut_short = time == PullTime::limited;
     }
     pullers.push_back(Puller{nullptr, std::move(owner), std::move(ledger_copy), std::move(pull),
@@ -540,8 +539,7 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullFor purpose, PullTime
       Pulling(client, *quorum, std::move(pullers), std::move(seen_before)).run(purpose, time));
   for (const auto& [node, reason] : damaged) {
     report.nodes.push_back(
-        {.node = node,
-         .problem = NodeOutcome{node, std::string(name(reason.code)), reason.message}});
+        {.node = node, .problem = NodeOutcome{node, reason.code, reason.message}});
   }
   return report;
 }

@@ -36,7 +36,7 @@ CommandResult<std::vector<home::RosterNode>> chosen_nodes(const home::Roster& ro
 bool is_retired_by_members(const ceremony::EpochRecord& record,
                            const std::vector<rpc::NodeDescription>& answers) {
   const auto is_its_end = [&](const rpc::DescribedRoot& root) {
-    return root.state == "retired" && is_same_root(root.record, record);
+    return root.state == wire::RootState::retired && is_same_root(root.record, record);
   };
   const auto says_so = [&](const rpc::NodeDescription& answer) {
     return answer.description && record.members.find(answer.node.identity) != nullptr &&
@@ -194,21 +194,21 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
   // Who did not answer may be all that is missing.
   CommandError missing =
       command_error(std::move(record).error(), "`quorate root list` shows all roots").value();
-  if (missing.code == quorate::name(Code::too_few_nodes)) {
+  if (missing.code == Code::too_few_nodes) {
     missing.next =
         "most nodes in the roster must confirm a root before this home uses it. Start those that "
         "are down; if nodes were replaced, get a new roster.toml from an administrator";
   }
-  if (missing.code == quorate::name(Code::too_few_nodes))
+  if (missing.code == Code::too_few_nodes)
     QUORATE_CHECK(
         check_roster_has([&](const auto& candidate) { return candidate.root == name; }, answers));
   for (const rpc::NodeDescription& answer : answers) {
     const std::optional<NodeOutcome> reason = hidden_roots_reason(answer);
     if (!reason) continue;
-    if (missing.code != quorate::name(Code::equivocation)) missing.exit = Exit::too_few;
+    if (missing.code != Code::equivocation) missing.exit = Exit::too_few;
     missing.nodes.push_back(*reason);
   }
-  if (missing.code == quorate::name(Code::unknown_root) && missing.nodes.empty()) {
+  if (missing.code == Code::unknown_root && missing.nodes.empty()) {
     missing.exit = Exit::usage;
   }
   return Unexpected<CommandError>(std::move(missing));

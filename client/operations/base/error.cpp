@@ -32,9 +32,9 @@ std::string advice(Code code) {
 
 // The codes `unreachable` and `answered` each stand for two things that people must tell apart.
 std::string message_for_code(const NodeOutcome& node) {
-  if (node.code == name(Code::unreachable) && reasons::has(node.reason, reasons::unknown_client))
+  if (node.code == Code::unreachable && reasons::has(node.reason, reasons::unknown_client))
     return "is up, but lacks your card";
-  if (node.code != signing::name(signing::SignerStatus::answered)) return node.code;
+  if (node.code != signing::SignerStatus::answered) return node.code.text();
   const ledger::Verdict* const verdict = node.verdict ? node.verdict->decided() : nullptr;
   if (verdict != nullptr && verdict->decision == ledger::Decision::approve) return "approved";
   return "is up, but can't change the outcome";
@@ -47,11 +47,15 @@ bool has_refused(const NodeOutcome& node) {
                                  SignerStatus::silent,    SignerStatus::unstable,
                                  SignerStatus::malformed, SignerStatus::lied,
                                  SignerStatus::not_asked};
-  return std::ranges::none_of(
-      others, [&](SignerStatus status) { return node.code == signing::name(status); });
+  return std::ranges::none_of(others, [&](SignerStatus status) { return node.code == status; });
 }
 
 }  // namespace
+
+NodeCode refusal_code(std::uint32_t number) {
+  if (const std::optional<Code> known = code_of_number(number)) return *known;
+  return NodeCode::from_text("code " + std::to_string(number));
+}
 
 std::string formatted(const signing::ReportedVerdict& verdict) {
   if (!verdict.problem.empty()) return "its verdict is NOT valid: " + verdict.problem;
@@ -62,7 +66,7 @@ std::string formatted(const signing::ReportedVerdict& verdict) {
 std::string formatted(const NodeOutcome& node) {
   std::string text =
       node.reason.empty() ? message_for_code(node) : message_for_code(node) + ": " + node.reason;
-  if (node.reason.starts_with(node.code + ": ")) text = node.reason;
+  if (node.reason.starts_with(node.code.text() + ": ")) text = node.reason;
   const std::string verdict = node.verdict ? formatted(*node.verdict) : "";
   if (!verdict.empty()) text += " (" + verdict + ")";
   if (!node.evidence.empty()) text += "; the proof is in " + node.evidence;
@@ -102,11 +106,11 @@ Exit exit_of(Code code) {
 
 Unexpected<CommandError> command_error(Error error, std::string next) {
   if (next.empty()) next = advice(error.code);
-  return Unexpected<CommandError>(CommandError{exit_of(error.code), std::string(name(error.code)),
-                                               std::move(error.message), std::move(next)});
+  return Unexpected<CommandError>(
+      CommandError{exit_of(error.code), error.code, std::move(error.message), std::move(next)});
 }
 
-Unexpected<CommandError> rejection(std::string code, std::string message, std::string next) {
+Unexpected<CommandError> rejection(ErrorCode code, std::string message, std::string next) {
   return Unexpected(
       CommandError{Exit::refused, std::move(code), std::move(message), std::move(next)});
 }
@@ -153,7 +157,7 @@ std::optional<NodeOutcome> hidden_roots_reason(const rpc::NodeDescription& answe
     return std::nullopt;
   const Error error = description ? Error{Code::not_pinned, "it treats this computer as a guest"}
                                   : description.error();
-  return NodeOutcome{node.name, std::string(name(error.code)), error.message};
+  return NodeOutcome{node.name, error.code, error.message};
 }
 
 std::optional<CommandError> all_roots_hidden(const std::vector<rpc::NodeDescription>& answers) {

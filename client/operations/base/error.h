@@ -9,6 +9,7 @@
 #include "client/rpc/description.h"
 #include "client/rpc/forward.h"
 #include "client/signing/report.h"
+#include "crypto/base/open_enum.h"
 #include "crypto/base/result.h"
 
 namespace quorate::operations {
@@ -21,10 +22,24 @@ enum class Exit : int {
   internal = 70,  // our own mistake, or the machine's
 };
 
+// The failures of commands that have no `Code`. docs/reference/codes.md explains them.
+QUORATE_NAMED_ENUM(CommandCode, refused, pending, declined, unknown_request, list_replaced,
+                   list_incomplete, already_signed, content_differs, no_inbox, no_login,
+                   not_waiting, shares_not_signed, not_kept, too_few_holders, too_few_ledgers,
+                   in_doubt, unknown_certificate, stale, older, unreadable, unknown_bundle, split,
+                   own_clock_off, bundle_expired);
+
+using ErrorCode = OpenEnum<Code, CommandCode>;
+// The code with which a node refused or failed, or else its status, such as `silent` or `lied`.
+using NodeCode = OpenEnum<Code, CommandCode, signing::SignerStatus>;
+
+// Converts the number of a node's refusal. One that this release does not know becomes "code N".
+NodeCode refusal_code(std::uint32_t number);
+
 // One node's part in a failure.
 struct NodeOutcome {
   std::string node;
-  std::string code;  // as in docs/reference/codes.md, or `silent`, `lied`
+  NodeCode code;
   std::string reason;
   std::optional<signing::ReportedVerdict> verdict = {};  // if it recorded one
   std::string evidence = {};                             // the file with the proof, if it lied
@@ -33,7 +48,7 @@ struct NodeOutcome {
 // Why a command did not do what it was asked to.
 struct CommandError {
   Exit exit;
-  std::string code;  // for programs: name(Code)
+  ErrorCode code;
   std::string what;  // one line: what happened
   std::string next;  // one line: what to do about it; may be empty
   std::vector<NodeOutcome> nodes = {};
@@ -63,8 +78,8 @@ Unexpected<CommandError> command_error(Error error, std::string next = {});
 // The command line itself is wrong.
 Unexpected<CommandError> usage(std::string message, std::string next = {});
 
-// Exit::refused, with a `code` that is no Code of the protocol.
-Unexpected<CommandError> rejection(std::string code, std::string message, std::string next = {});
+// An error with `Exit::refused`, whatever `exit_of()` says about the code.
+Unexpected<CommandError> rejection(ErrorCode code, std::string message, std::string next = {});
 
 template <typename T>
 class [[nodiscard]] CommandResult : public Expected<T, CommandError> {

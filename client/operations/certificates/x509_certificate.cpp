@@ -36,7 +36,7 @@ CommandResult<Path> new_key_file(const Path& target) {
 
 CommandError forbidden_by_constraints(const Error& error, const statement::Statement& statement,
                                       const x509::Scope& scope) {
-  CommandError reason{Exit::usage, std::string(name(error.code)), error.message, ""};
+  CommandError reason{Exit::usage, error.code, error.message, ""};
   const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
   if (error.code != Code::name_not_allowed || leaf == nullptr) return reason;
   std::vector<std::string> within;
@@ -100,7 +100,7 @@ CommandResult<SigningResult> request_x509(Client& client, const ceremony::EpochR
 }
 
 bool waits_for_approval(const CommandResult<SigningResult>& result) {
-  return !result && result.error().code == "pending";
+  return !result && result.error().code == CommandCode::pending;
 }
 
 // Whether a node's reason has these words.
@@ -116,8 +116,8 @@ bool is_refused_with(const CommandError& error, std::string_view phrase) {
 std::optional<x509::Leaf> without_common_name(const statement::Statement& statement,
                                               const CommandError& refusal) {
   const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
-  if (leaf == nullptr || leaf->usages != x509::Usages::both || refusal.code != "refused" ||
-      leaf->holder.common_name().empty() ||
+  if (leaf == nullptr || leaf->usages != x509::Usages::both ||
+      refusal.code != CommandCode::refused || leaf->holder.common_name().empty() ||
       !(is_refused_with(refusal, reasons::no_common_name) ||
         is_refused_with(refusal, std::string(reasons::not_in_setting) + "common_names`")))
     return std::nullopt;
@@ -330,7 +330,7 @@ CommandResult<Signed> write_x509(Client& client, Signed result, Overwrite overwr
 
 CommandError with_x509_advice(CommandError error, const statement::Statement& statement) {
   const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
-  if (leaf == nullptr || error.code == "pending") return error;
+  if (leaf == nullptr || error.code == CommandCode::pending) return error;
   const std::string advice = narrower_request_hint(error, *leaf);
   if (!advice.empty()) error.next += "; with `x509-cert`, " + advice;
   return error;

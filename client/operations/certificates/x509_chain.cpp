@@ -154,7 +154,7 @@ CommandResult<x509::Ending> fetch_x509_ending(Client& client, const ceremony::Ep
                                               rpc::Milliseconds timeout) {
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   const auto own = fetch_x509_root(client, record, timeout);
-  if (!own && own.error().code != name(Code::evidence_missing)) return Unexpected(own.error());
+  if (!own && own.error().code != Code::evidence_missing) return Unexpected(own.error());
   QUORATE_TRY(const StoredChain stored_chain, fetch_x509_chain(client, record, timeout));
   return x509::ending_of(self_signed_end(own), issuer.terms, client.is_imported(record.root),
                          stored_chain);
@@ -171,14 +171,14 @@ CommandResult<statement::Statement> fit_to_chain(Client& client,
     QUORATE_TRY(const Bytes to_be_signed, statement::certificate_to_be_signed(statement, issuer));
     if (const Status fits = x509::check_under(responses.newest->chain, to_be_signed, issuer); !fits)
       return Unexpected(
-          CommandError{Exit::usage, std::string(name(fits.error().code)),
+          CommandError{Exit::usage, fits.error().code,
                        "verifiers would refuse this certificate: " + fits.error().message,
                        "narrow the request, or ask for another chain; `quorate root show " +
                            record.root + " --format x509-chain` writes the current one"});
   } else if (end_s > own_s) {
     if (responses.all == 0) return statement;
     const auto own = fetch_x509_root(client, record, chain_wait(client));
-    if (!own && own.error().code != name(Code::evidence_missing)) return Unexpected(own.error());
+    if (!own && own.error().code != Code::evidence_missing) return Unexpected(own.error());
     if (own) own_s = own->validity.valid_before;
   }
   const x509::Ending ending =
@@ -267,7 +267,7 @@ CommandResult<Signed> request_parent(Client& client, const ceremony::EpochRecord
                                      x509::ParentRequest{}}));
   CommandResult<Signature> signature =
       sign_as_administrator(client, record, statement, params.administrator_key);
-  if (!signature && signature.error().code == "pending")
+  if (!signature && signature.error().code == CommandCode::pending)
     signature.error().next += " with -o " + shell_argument(params.output.string());
   if (!signature) return Unexpected(signature.error());
   return write_out(

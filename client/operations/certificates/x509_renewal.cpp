@@ -300,8 +300,7 @@ CommandResult<x509::Successor> whole_successor(const Observer& observer, const I
 // A renewal asks for what nobody typed, so a refusal names the flag that asks for less.
 Unexpected<CommandError> with_way_out(CommandError error, const statement::Statement& statement) {
   const auto has_code = [&](Code code) {
-    return error.code == name(code) ||
-           std::ranges::count(error.nodes, name(code), &NodeOutcome::code) > 0;
+    return error.code == code || std::ranges::count(error.nodes, code, &NodeOutcome::code) > 0;
   };
   const auto add = [&](const std::string& advice) {
     error.next += (error.next.empty() ? "" : "; ") + advice;
@@ -339,7 +338,7 @@ CommandResult<statement::Statement> successor_statement(Client& client,
   Result<Bytes> checked = statement::compose(statement);
   if (checked) checked = statement::certificate_to_be_signed(statement, issuer);
   if (!checked)
-    return with_way_out({Exit::usage, std::string(name(checked.error().code)),
+    return with_way_out({Exit::usage, checked.error().code,
                          display(old.file) + " is not renewed: " + checked.error().message, ""},
                         statement);
   return fit_to_chain(client, record, std::move(statement));

@@ -183,22 +183,23 @@ CommandResult<CertifiedX509Root> publish_x509_root(Client& client,
 CommandResult<Done> check_all_shares_signed(const CertifiedX509Root& root) {
   if (root.shares_not_signed.empty()) return Done{};
   const bool are_away = std::ranges::all_of(root.shares_not_signed, [](const NodeOutcome& node) {
-    return node.code == "silent" || node.code == "unstable" ||
-           node.code == name(Code::unreachable) || node.code == name(Code::timed_out);
+    return node.code == signing::SignerStatus::silent ||
+           node.code == signing::SignerStatus::unstable || node.code == Code::unreachable ||
+           node.code == Code::timed_out;
   });
   const std::string& root_name = root.record.root;
   return Unexpected(CommandError{
-      are_away ? Exit::too_few : Exit::refused, "shares_not_signed",
+      are_away ? Exit::too_few : Exit::refused, CommandCode::shares_not_signed,
       "the root " + root_name + " has its certificate, but not every share was confirmed to work",
       "when that is fixed, `quorate root certify " + root_name + "` tries again",
       root.shares_not_signed});
 }
 
 CommandError for_administrators(CommandError reason, const std::optional<Path>& output) {
-  if (reason.code == "refused")
+  if (reason.code == CommandCode::refused)
     reason.next =
         "use --admin-key with a key that the members' node.toml lists as an administrator's";
-  if (reason.code == "pending" && output)
+  if (reason.code == CommandCode::pending && output)
     reason.next += " with -o FILE: without that it is published";
   return reason;
 }

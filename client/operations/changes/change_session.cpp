@@ -26,14 +26,15 @@ std::vector<std::string> names_in(const changes::Entries& entries) {
 
 CommandError too_few_apply(const std::string& title, const std::string& retry,
                            const std::vector<revocation::Holders>& all) {
-  CommandError out{Exit::too_few, "too_few_holders", "", "when those nodes answer, run " + retry};
+  CommandError out{Exit::too_few, CommandCode::too_few_holders, "",
+                   "when those nodes answer, run " + retry};
   std::vector<std::string> roots;
   for (const revocation::Holders& holders : all) {
     if (holders.are_enough()) continue;
     roots.push_back(holders.root.root);
     for (const auto& [member, reason] : holders.absent) {
       if (std::ranges::count(out.nodes, member, &NodeOutcome::node) == 0)
-        out.nodes.push_back({member, std::string(name(reason.code)), printable(reason.message)});
+        out.nodes.push_back({member, reason.code, printable(reason.message)});
       if (reason.code == Code::field_not_allowed)
         out.next =
             "if local files override it, have their operators run `quorate-node follow DIR "
@@ -93,10 +94,10 @@ CommandResult<Done> ChangeSession::check_enough_follow() const {
       command_error({Code::too_few_nodes, "too few nodes returned the shared people and policy"})
           .value();
   for (const auto& [node, reason] : exchange_.problems()) {
-    out.nodes.push_back({node_name(client_.roster(), node), std::string(name(reason.code)),
-                         printable(reason.message)});
+    out.nodes.push_back(
+        {node_name(client_.roster(), node), reason.code, printable(reason.message)});
     if (reason.code == Code::requester_not_allowed)
-      out = {Exit::refused, "refused", out.what, "ask an operator", out.nodes};
+      out = {Exit::refused, CommandCode::refused, out.what, "ask an operator", out.nodes};
   }
   return Unexpected(std::move(out));
 }
@@ -149,9 +150,10 @@ ChangeResult ChangeSession::judged(ChangeResult result) const {
     }
     const std::string count =
         outcome.lacking == operators.size() ? "" : std::to_string(outcome.lacking) + " of ";
-    result.failure = rejection("pending", title + " waits for " + count + joined(operators),
-                               "have them run `quorate approve " + id + "`")
-                         .value();
+    result.failure =
+        rejection(CommandCode::pending, title + " waits for " + count + joined(operators),
+                  "have them run `quorate approve " + id + "`")
+            .value();
   } else if (!outcome.is_in_force()) {
     // `approve --all` offers no change that is signed.
     result.failure = too_few_apply(

@@ -96,10 +96,10 @@ CommandResult<Done> claim_name(ClientOptions options, const Token& token, const 
       const bool is_turned_away =
           reason.code == Code::not_pinned || reasons::has(reason.message, reasons::unknown_client);
       out.nodes.push_back(
-          {node_name(client.roster(), node), std::string(quorate::name(reason.code)),
+          {node_name(client.roster(), node), reason.code,
            is_turned_away ? "it does not know this token" : printable(reason.message)});
       if (reason.code == Code::unreachable || reason.code == Code::timed_out) continue;
-      out = {Exit::refused, "refused",
+      out = {Exit::refused, CommandCode::refused,
              "the nodes have no open invitation of " + name + " for this token",
              "--name gives this server's name. `quorate people " + name +
                  "` shows an operator whether the invitation is approved, has expired, or was "

@@ -98,7 +98,7 @@ CommandResult<std::string> format_additions(Client& client, const WaitingRequest
   }
   QUORATE_TRY(std::string text, format_with_owners(client, root, list.entries));
   if (is_replaced) {
-    return rejection("list_replaced",
+    return rejection(CommandCode::list_replaced,
                      "another list was signed first, so the request " +
                          signing::short_id(waiting.summary.id) +
                          " is void, and this is NOT revoked:\n" + text.substr(0, text.size() - 1),
@@ -125,15 +125,16 @@ CommandResult<Done> check_bundle_is_new(Client& client, const std::string& id,
   // A new home's chain begins with the newest bundle, so it can't tell whether an older one is
   // void.
   if (bundle.version < stored_trust.chain()->links().front().contents.version)
-    return rejection("already_signed",
+    return rejection(CommandCode::already_signed,
                      "a newer bundle than the one in the request " + id + " is published",
                      "`quorate trust show` shows the newest");
   for (const auto& link : stored_trust.chain()->links()) {
     if (link.envelope.payload == payload)
-      return rejection("already_signed", "the bundle of the request " + id + " is published",
+      return rejection(CommandCode::already_signed,
+                       "the bundle of the request " + id + " is published",
                        "`quorate trust show` shows the newest");
   }
-  return rejection("stale",
+  return rejection(CommandCode::stale,
                    "another trust bundle was signed first, so the request " + id + " is void",
                    "propose it again if `quorate trust show` lacks something; `quorate decline " +
                        id + "` takes it off your list");
@@ -233,7 +234,7 @@ CommandResult<Approval> approve_jointly(Client& client, const WaitingRequest& wa
           std::get_if<statement::RevocationList>(&waiting.loaded.statement.body)) {
     QUORATE_TRY(const std::string additions, format_additions(client, waiting, list->payload));
     if (additions.empty())
-      return rejection("already_signed",
+      return rejection(CommandCode::already_signed,
                        "everything that the request " + id + " names is on the revocation list",
                        "the same `quorate revoke` checks again that nothing is missing");
     params.screen = opening + additions;
@@ -250,7 +251,7 @@ CommandResult<Approval> approve_jointly(Client& client, const WaitingRequest& wa
     QUORATE_TRY(const ApprovedAtNodes approved, approve_waiting(client, waiting, params));
     if (approved.delivered.summary.state == wire::PendingState::waiting)
       return rejection(
-          "pending",
+          CommandCode::pending,
           "the nodes have your approval, and the request " + id + " waits for more operators",
           "have them run `quorate approve " + id + "`");
   }
@@ -276,7 +277,7 @@ CommandResult<Approval> approve_by_id(Client& client, const std::string& digits,
   if (found.size() == 1 &&
       (waiting || !params.is_confirmed || digits.size() == 2 * sizeof(signing::PendingId)))
     return as_approval(session->approve(found.front(), params));
-  return rejection("unknown_request",
+  return rejection(CommandCode::unknown_request,
                    "the nodes do not agree on a request " + digits +
                        "; it may have expired, or another change may have replaced it",
                    "`quorate approve --all` shows what waits for you");
@@ -314,7 +315,7 @@ CommandResult<Done> approve_all(Client& client, const ApprovalParams& params,
   }
   for (const auto& [number, waiting] : by_list_number) {
     const CommandResult<Approval> result = approve_jointly(client, *waiting, params);
-    if (result || result.error().code != "already_signed") report(result);
+    if (result || result.error().code != CommandCode::already_signed) report(result);
   }
   if (const auto checked = warn_of_unrevoked(client, dismissed); !checked)
     report(Unexpected(checked.error()));

@@ -228,10 +228,10 @@ CommandResult<ChangeResults> invite(ChangeSession& session, const InviteParams& 
   QUORATE_CHECK(token.write(params.token_file));
   CommandResult<ChangeResults> results = session.propose(std::move(drafts), params.proposal);
   // After other failures the invitation may still be signed.
-  if (std::error_code ignored; !results &&
-                               (results.error().exit == Exit::usage ||
-                                results.error().code == name(Code::approval_missing)) &&
-                               params.names.size() <= changes::max_entries) {
+  if (std::error_code ignored;
+      !results &&
+      (results.error().exit == Exit::usage || results.error().code == Code::approval_missing) &&
+      params.names.size() <= changes::max_entries) {
     std::filesystem::remove(params.token_file, ignored);
   } else {
     session.client().observer().note("Wrote " + display(params.token_file) +

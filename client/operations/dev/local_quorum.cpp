@@ -166,7 +166,8 @@ Error not_answering(const QuorumFolder& quorum_dir, const rpc::NodeDescription& 
 // Why the node can't sign yet.
 std::optional<std::string> problem_of(const rpc::NodeDescription& answer) {
   if (!answer.description) return answer.description.error().message;
-  if (answer.description->custody_state != "ready") return answer.description->custody_state;
+  if (answer.description->custody_state != wire::custody_ready)
+    return answer.description->custody_state;
   return std::nullopt;
 }
 

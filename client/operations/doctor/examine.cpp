@@ -237,9 +237,8 @@ class Trials {
   // Of any other root the report has said why not.
   static bool can_sign(const Root& root) { return root.life.is_in_use() && root.survives() >= 0; }
 
-  static void note(Root& root, Weight weight, std::string_view code, std::string message) {
-    root.life.notices.push_back(
-        {weight, std::string(status::trial_prefix).append(code), "", std::move(message)});
+  static void note(Root& root, Weight weight, status::NoticeCode code, std::string message) {
+    root.life.notices.push_back({weight, code, "", std::move(message)});
   }
 
   const rpc::Description* description_of(const ed25519::Point& node) const {
@@ -295,7 +294,7 @@ class Trials {
         return result || result.error().code != Code::revoked;
       });
       if (2 * results.size() > targets.size())
-        note(root, Weight::broken, "own_key",
+        note(root, Weight::broken, status::NoticeCode::trial_own_key,
              "no root signs for this home; " + printable(results.front().error().message));
       return;
     }
@@ -304,7 +303,7 @@ class Trials {
   void try_for_somebody(Root& root) {
     if (triers_of(root).size() < root.record.members.threshold &&
         !std::exchange(has_skipped_, true))
-      note(root, Weight::note, "skipped",
+      note(root, Weight::note, status::NoticeCode::trial_skipped,
            "signing was not tried: too many members run an old version, or don't know this "
            "computer");
     const Status tried = attempt(root, Kind{});
@@ -312,12 +311,13 @@ class Trials {
     const auto& [code, reason] = tried.error();
     if (code == Code::administrators_missing) {
       if (!std::exchange(lacks_administrators_, true))
-        note(root, Weight::broken, "administrators",
+        note(root, Weight::broken, status::NoticeCode::trial_administrators,
              "nobody can repair or change this root or others; " + reason);
     } else if (code == Code::requester_not_allowed) {
-      note(root, Weight::note, "signing", "nobody is allowed to use it yet; " + reason);
+      note(root, Weight::note, status::NoticeCode::trial_signing,
+           "nobody is allowed to use it yet; " + reason);
     } else {
-      note(root, Weight::broken, "signing", "it would refuse; " + reason);
+      note(root, Weight::broken, status::NoticeCode::trial_signing, "it would refuse; " + reason);
     }
   }
 
@@ -333,7 +333,7 @@ class Trials {
     }
     if (lacking.empty()) return;
     const bool are_enough = lacking.size() >= root.record.members.threshold;
-    note(root, are_enough ? Weight::broken : Weight::note, "holders",
+    note(root, are_enough ? Weight::broken : Weight::note, status::NoticeCode::trial_holders,
          "these members hold no revocation list" +
              std::string(are_enough ? ", and would sign for revoked people: " : ": ") +
              joined(lacking));
@@ -353,7 +353,7 @@ class Trials {
         tried = attempt(*root, kind);
         if (tried) return;
       }
-      note(*roots.back(), Weight::broken, "revoking",
+      note(*roots.back(), Weight::broken, status::NoticeCode::trial_revoking,
            "nobody can " + action + "; " + tried.error().message);
     };
     at_any(list_roots, Kind::revocation, "revoke");
@@ -379,11 +379,11 @@ class Trials {
   bool try_renewal(Root& first) {
     works_ = true;
     const CommandResult<Done> tried = try_list_krl_and_crls(first);
-    if (!tried) note_failure(first, "renewal", tried.error());
+    if (!tried) note_failure(first, status::NoticeCode::trial_renewal, tried.error());
     return works_;
   }
 
-  void note_failure(Root& root, std::string_view code, const CommandError& reason) {
+  void note_failure(Root& root, status::NoticeCode code, const CommandError& reason) {
     works_ = false;
     note(root, Weight::broken, code,
          "`quorate revoke` would fail here: " + reason.what +
@@ -408,16 +408,16 @@ class Trials {
     QUORATE_TRY(const revocation::Plan with_more, make_plan());
     QUORATE_CHECK(try_to_add(lists.record, with_more.next));
     if (const auto reason = explain_shortfall(plan.outcome, lists.record.root))
-      note_failure(first, "holders", *reason);
+      note_failure(first, status::NoticeCode::trial_holders, *reason);
     for (const revocation::UnpinnedRoot& unpinned_root : unpinned_roots(client_, lists)) {
       if (!unpinned_root.is_certain) continue;
-      note(first, Weight::broken, "holders",
+      note(first, Weight::broken, status::NoticeCode::trial_holders,
            "`quorate revoke` would fail here: too few nodes vouch for the root " +
                unpinned_root.name + "; start its members");
     }
     if (plan.next.copied > 0 ||
         (stored_lists.envelopes().empty() && lists.lists->lists().count() > 0)) {
-      note(first, Weight::broken, "renewal",
+      note(first, Weight::broken, status::NoticeCode::trial_renewal,
            lists.record.root +
                " has not copied the entries of other revocation roots: run `quorate revoke "
                "--renew`, and upgrade the timer's machine");
@@ -464,7 +464,8 @@ class Trials {
     Root* const root = find_root(record.root_id());
     if (root == nullptr) return Done{};
     if (!next.over_capacity.empty()) {
-      note(*root, Weight::broken, "revoking", "its list has no room for another SSH certificate");
+      note(*root, Weight::broken, status::NoticeCode::trial_revoking,
+           "its list has no room for another SSH certificate");
       return Done{};
     }
     const auto is_closed = [&](const home::Node& node) {
@@ -475,7 +476,7 @@ class Trials {
       return Done{};
     QUORATE_TRY(const statement::Statement list, statement_for(record, next));
     if (attempt(*root, Kind{}, key_, statement::encode({statement::encode(list), {}})))
-      note(*root, Weight::broken, "revoking",
+      note(*root, Weight::broken, status::NoticeCode::trial_revoking,
            "this home may revoke, but would not find a person's certificates: its client lacks the "
            "role auditor");
     return Done{};
@@ -496,7 +497,7 @@ class Trials {
     const bool is_harmless =
         code == Code::profile_unknown || (code == Code::requester_not_allowed && !had_one);
     works_ = works_ && is_harmless;
-    note(*root, is_harmless ? Weight::note : Weight::broken, "renewal",
+    note(*root, is_harmless ? Weight::note : Weight::broken, status::NoticeCode::trial_renewal,
          "this home would get no " + std::string(statement::title(statement.kind)) + "; " +
              tried.error().message);
   }

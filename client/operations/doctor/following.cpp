@@ -17,7 +17,7 @@ void check_following(const Client& client, status::StatusReport& report) {
   if (followed == report.roots.end()) return;
   report.shares_policy = true;
   const ceremony::EpochRecord& record = followed->record;
-  const auto note = [&](status::Weight weight, const char* code, std::string text) {
+  const auto note = [&](status::Weight weight, status::NoticeCode code, std::string text) {
     followed->life.notices.push_back({weight, code, "", std::move(text)});
   };
 
@@ -25,7 +25,7 @@ void check_following(const Client& client, status::StatusReport& report) {
   for (const status::RootStatus& root : report.roots) {
     if (!root.life.is_in_use()) continue;
     if (const Status governs = changes::check_governs(record, root.record); !governs)
-      note(status::Weight::broken, "trial_governing", governs.error().message);
+      note(status::Weight::broken, status::NoticeCode::trial_governing, governs.error().message);
     for (const auto& [node, details] : client.node_details()) {
       if (root.record.members.find(node) != nullptr && !details.caller.is_guest() &&
           details.follows != record.root_id())
@@ -34,7 +34,7 @@ void check_following(const Client& client, status::StatusReport& report) {
   }
   if (!apart.empty())
     note(
-        status::Weight::note, "trial_following",
+        status::Weight::note, status::NoticeCode::trial_following,
         "these nodes don't follow it, so no admission or dismissal reaches them: " + joined(apart));
 
   std::vector<std::string> keys;
@@ -48,7 +48,7 @@ void check_following(const Client& client, status::StatusReport& report) {
   }
   if (const std::size_t people = changes::min_operators(keys, record.members.threshold);
       people < record.members.threshold)
-    note(status::Weight::note, "trial_operators",
+    note(status::Weight::note, status::NoticeCode::trial_operators,
          "one key approves for several nodes, so the number of people who can admit anybody is "
          "only " +
              std::to_string(people));

@@ -29,7 +29,7 @@ struct AgreedLogin {
 
 // Why nobody offers a login, node by node.
 CommandError no_login(const Error& error, const std::vector<rpc::NodeDescription>& answers) {
-  CommandError out{Exit::refused, "no_login", error.message,
+  CommandError out{Exit::refused, CommandCode::no_login, error.message,
                    "the operators turn logins on with `quorate setup logins`, or in local files "
                    "with `quorate-node allow-login`; until then, send "
                    "them the card that `quorate join NAME` prints"};
@@ -37,21 +37,21 @@ CommandError no_login(const Error& error, const std::vector<rpc::NodeDescription
   for (const rpc::NodeDescription& answer : answers) {
     const auto& description = answer.description;
     if (!description) {
-      out.nodes.push_back({answer.node.name, std::string(name(description.error().code)),
-                           description.error().message});
+      out.nodes.push_back(
+          {answer.node.name, description.error().code, description.error().message});
     } else if (!description->details || description->details->logins.empty()) {
-      out.nodes.push_back({answer.node.name, "no_login", "it offers no login"});
+      out.nodes.push_back({answer.node.name, CommandCode::no_login, "it offers no login"});
     }
     is_anybody_there =
         is_anybody_there || description || description.error().code == Code::not_pinned;
   }
   const auto is_away = [](const NodeOutcome& node) {
-    return node.code == name(Code::unreachable) || node.code == name(Code::timed_out);
+    return node.code == Code::unreachable || node.code == Code::timed_out;
   };
   if (!out.nodes.empty() && std::ranges::all_of(out.nodes, is_away))
     out.next = "ask the operators to start the nodes that are missing, or get a new roster.toml";
   if (is_anybody_there) return out;
-  return {Exit::too_few, std::string(name(Code::too_few_nodes)), "no node answers",
+  return {Exit::too_few, Code::too_few_nodes, "no node answers",
           "check your network, and the addresses in `quorate roster show`", std::move(out.nodes)};
 }
 
@@ -64,7 +64,8 @@ CommandResult<Done> check_own_clock(const std::vector<rpc::NodeDescription>& ans
   if (error.empty()) return Done{};
   const std::string message = "this computer's clock is " + error + " the nodes'";
   if (own_s > agreed_s || agreed_s - own_s + 60 > login_request_lifetime_s)
-    return rejection("own_clock_off", message, "set it; on Linux: `sudo timedatectl set-ntp true`");
+    return rejection(CommandCode::own_clock_off, message,
+                     "set it; on Linux: `sudo timedatectl set-ntp true`");
   observer.warn("warning: " + message);
   return Done{};
 }
@@ -228,9 +229,7 @@ class LoginAttempt {
             true};
       }
       const auto& [reason, is_lasting] = std::get<UnavailableFlow>(outcome);
-      if (params_.way)
-        return rejection(std::string(name(reason.code)), reason.message,
-                         "use `quorate login --paste`");
+      if (params_.way) return rejection(reason.code, reason.message, "use `quorate login --paste`");
       observer_.warn(reason.message + "; trying another way");
       closed_.insert(chosen);
       if (is_lasting) last_.has_useless_device_flow = true;
@@ -243,14 +242,14 @@ class LoginAttempt {
         oidc::names_for(agreed_.offer, token, agreed_.person, last_.names.principal);
     if (!due) {
       return rejection(
-          "token_invalid", "your name can't be determined: " + due.error().message,
+          Code::token_invalid, "your name can't be determined: " + due.error().message,
           "the nodes' operators can name another claim: `quorate-node allow-login` with "
           "--trusted-email-claim or --account-claim; or send them the card of `quorate join NAME`");
     }
     if (oidc::are_allowed(agreed_.offer, last_.names, *due)) return token;
     last_.names = *due;
     are_names_corrected_ = true;
-    return rejection("principal_not_allowed",
+    return rejection(Code::principal_not_allowed,
                      "the provider now names another person: " + printable(due->principal),
                      "run `quorate login` again, and use the same account throughout");
   }

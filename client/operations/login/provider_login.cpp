@@ -67,7 +67,7 @@ auto call_provider(const ProviderAccess& access, const Call& call) {
 }
 
 Unexpected<CommandError> login_failed(const Error& error, std::string next) {
-  return rejection(std::string(name(error.code)), error.message, std::move(next));
+  return rejection(error.code, error.message, std::move(next));
 }
 
 constexpr std::string_view callback_path = "/callback";

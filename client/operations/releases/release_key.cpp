@@ -108,8 +108,7 @@ CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
   std::size_t answered = 0;
   for (const auto& [node, holding] : query_trust_documents(*quorum, wanted, timeout)) {
     if (!holding) {
-      few.nodes.push_back(
-          {node.name, std::string(name(holding.error().code)), holding.error().message});
+      few.nodes.push_back({node.name, holding.error().code, holding.error().message});
       continue;
     }
     if (record.members.find(node.identity) != nullptr) ++answered;

@@ -258,7 +258,7 @@ CommandResult<WriteRelease> prepare_release(const Client& client,
 
 CommandError with_file_to_finish(CommandError problem, const Path& file,
                                  const ReleaseOptions& options, Overwrite overwrite) {
-  if (problem.code != "pending") return problem;
+  if (problem.code != CommandCode::pending) return problem;
   std::string line;
   if (file != "-") line += " --file " + shell_argument(file);
   if (options.output || file == "-") line += " -o " + shell_argument(options.output.value_or(file));

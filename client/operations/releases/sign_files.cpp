@@ -199,8 +199,8 @@ class CacheSigner {
 
   // Whether every other path would fail in the same way.
   static bool concerns_all(const CommandError& error) {
-    return error.code != "pending" &&
-           std::ranges::count(error.nodes, name(Code::field_not_allowed), &NodeOutcome::code) == 0;
+    return error.code != CommandCode::pending &&
+           std::ranges::count(error.nodes, Code::field_not_allowed, &NodeOutcome::code) == 0;
   }
 
   CommandResult<Done> sign_group(std::span<const Path> files) {
@@ -251,8 +251,8 @@ template <typename T>
 CommandResult<T> in_file(const Path& file, Result<T> result) {
   if (result) return *std::move(result);
   const std::string name = file == "-" ? "standard input" : printable(file.string());
-  return Unexpected(CommandError{Exit::usage, std::string(quorate::name(result.error().code)),
-                                 name + ": " + result.error().message, ""});
+  return Unexpected(
+      CommandError{Exit::usage, result.error().code, name + ": " + result.error().message, ""});
 }
 
 CommandResult<ReleaseInput> text_input(statement::Kind kind, const Path& file, ByteView text) {
@@ -291,7 +291,7 @@ CommandResult<ReleaseInput> minisign_input(const Path& file) {
 }
 
 CommandResult<Done> other_content(const Path& file) {
-  return Unexpected(CommandError{Exit::refused, "content_differs",
+  return Unexpected(CommandError{Exit::refused, CommandCode::content_differs,
                                  display(file) + " is not what the request names",
                                  "`quorate request show` shows what the request names; find "
                                  "out why they differ before you approve or sign"});

@@ -49,8 +49,7 @@ CommandResult<Bytes> sign_for_cosign(Client& client, RequestParams request, cons
 
   SigningJob job{std::move(statement), "-", Overwrite::no};
   job.finish = [&](CommandResult<Signature> signature) -> CommandResult<Signed> {
-    if (!signature && signature.error().code == name(Code::expired) &&
-        now_s() >= request.deadline_s)
+    if (!signature && signature.error().code == Code::expired && now_s() >= request.deadline_s)
       signature.error().next = more_time;
     QUORATE_CHECK(signature);
     note_others(client.observer(), *signature);

@@ -90,7 +90,7 @@ CommandResult<SignedApproval> read_and_approve(const home::Home& home, const Obs
 CommandResult<Done> check_unsigned(const WaitingRequest& waiting) {
   if (waiting.summary.state != wire::PendingState::signed_) return Done{};
   const std::string digits = signing::short_id(waiting.summary.id);
-  return rejection("already_signed", "the request " + digits + " is signed already",
+  return rejection(CommandCode::already_signed, "the request " + digits + " is signed already",
                    "`quorate request show " + digits + "` says who approved it");
 }
 
@@ -112,10 +112,11 @@ Unexpected<CommandError> no_listing(const InboxAnswers& answers) {
       return !response.pending_requests && response.pending_requests.error().code == code;
     });
   };
-  CommandError error{Exit::too_few, std::string(name(Code::too_few_nodes)),
+  CommandError error{Exit::too_few, Code::too_few_nodes,
                      "too few nodes listed their pending requests", "`quorate doctor` says why"};
   if (has_code(Code::unknown_kind) && !has_code(Code::unreachable) && !has_code(Code::timed_out)) {
-    error = {Exit::refused, "no_inbox", "the nodes run an older release and do not relay requests",
+    error = {Exit::refused, CommandCode::no_inbox,
+             "the nodes run an older release and do not relay requests",
              "have the requester send the request's file, and give that instead of an ID"};
   }
   error.nodes = failures_in(answers);
@@ -197,21 +198,21 @@ CommandResult<Delivered> check_delivered(
   for (const rpc::NodeInbox& answer : answers) {
     if (std::ranges::count(copies, answer.node.name, &signing::PendingEntry::node) > 0) continue;
     if (answer.pending_requests)
-      others.push_back({answer.node.name, "not_kept", "it did not store " + description});
+      others.push_back(
+          {answer.node.name, CommandCode::not_kept, "it did not store " + description});
     if (answer.pending_requests || !is_unanswered(answer.pending_requests.error())) ++against;
   }
   if (copies.size() >= root.members.threshold)
     return Delivered{signing::summarize(copies, root.members.threshold), std::move(others)};
   if (against + root.members.threshold > root.members.members.size())
     return Unexpected(
-        CommandError{Exit::refused, "refused", "the nodes did not accept " + description,
+        CommandError{Exit::refused, CommandCode::refused, "the nodes did not accept " + description,
                      "`quorate request show " + signing::short_id(waiting.summary.id) +
                          "` says who may approve; --key names another key of yours",
                      std::move(others)});
-  return Unexpected(CommandError{Exit::too_few, std::string(name(Code::too_few_nodes)),
-                                 "too few nodes have accepted " + description,
-                                 "run the same command again when `quorate status` shows them",
-                                 std::move(others)});
+  return Unexpected(CommandError{
+      Exit::too_few, Code::too_few_nodes, "too few nodes have accepted " + description,
+      "run the same command again when `quorate status` shows them", std::move(others)});
 }
 
 // Puts `call` to the root's members. Fails unless the pending requests of a threshold then show the
@@ -316,7 +317,7 @@ CommandResult<WaitingRequest> find_waiting(Client& client, const std::string& di
                  "give more digits of " + enumerated(ids, " or "));
   }
   return Unexpected(
-      CommandError{Exit::refused, "unknown_request",
+      CommandError{Exit::refused, CommandCode::unknown_request,
                    (listing.doubtful == 0 ? "the nodes show you no request "
                                           : "too few nodes hold the request ") +
                        digits,

@@ -198,7 +198,7 @@ CommandResult<Completion> complete_by_id(Client& client, const std::string& digi
           "leave --key, --token and --token-command out");
     QUORATE_TRY(const WaitingRequest waiting, find_waiting(client, digits));
     if (waiting.loaded.request.evidence.empty())
-      return rejection("unknown_request",
+      return rejection(CommandCode::unknown_request,
                        "there are no requester credentials in the request " + digits);
     file = pending_file(client, waiting.loaded.request);
     QUORATE_CHECK(home::write_request(*file, waiting.loaded.request, home::Existing::replace));

@@ -45,7 +45,7 @@ CommandResult<Done> check_age(const ssh::KrlHeader& header, const std::string& m
   QUORATE_TRY(const bool is_stale, is_older_than(header, max_age));
   if (!is_stale) return Done{};
   return rejection(
-      "stale", format_krl_header(header) + " is older than " + max_age,
+      CommandCode::stale, format_krl_header(header) + " is older than " + max_age,
       "fetch a newer KRL; if there is none, run `quorate revoke --renew` and `quorate krl make`");
 }
 
@@ -53,7 +53,8 @@ CommandResult<Done> check_age(const ssh::KrlHeader& header, const std::string& m
 CommandResult<std::string> validate_with_openssh(const Path& file) {
   Result<std::string> output = dev::run("ssh-keygen", {"-Q", "-l", "-f", file.string()});
   if (output) return *std::move(output);
-  return rejection("unreadable", "sshd could not read this KRL: " + output.error().message);
+  return rejection(CommandCode::unreadable,
+                   "sshd could not read this KRL: " + output.error().message);
 }
 
 // --signer; else the bundle's root, else the one that is pinned in the home.
@@ -85,7 +86,7 @@ CommandResult<Done> check_signature(const Path& file, const ReadKrl& krl,
   const Path beside = file.string() + ".sig";
   QUORATE_TRY(const std::string armour, home::read_file(beside, signature_limit));
   const auto refused = [&](const std::string& reason) {
-    return rejection("signature_invalid", display(beside) + ": " + reason,
+    return rejection(Code::signature_invalid, display(beside) + ": " + reason,
                      "fetch both files again: they belong together");
   };
   const auto sshsig = ssh::Sshsig::parse_armour(armour);
@@ -132,7 +133,7 @@ CommandResult<Done> check_follows(const ssh::KrlHeader& next, const ssh::PublicK
   }
   if (follows) return Done{};
   return rejection(
-      "older",
+      CommandCode::older,
       format_krl_header(next) + " is older than what is installed, number " +
           std::to_string(installed->header.version),
       "fetch the newest KRL; the server that gave you this one is out of date or malicious");

@@ -71,7 +71,7 @@ CommandResult<revocation::Listing> list_certificates(Client& client,
     for (const rpc::NodeDescription& answer : answers) {
       if (answer.description) continue;
       const Error& reason = answer.description.error();
-      error.nodes.push_back({answer.node.name, std::string(name(reason.code)), reason.message});
+      error.nodes.push_back({answer.node.name, reason.code, reason.message});
     }
     return Unexpected(std::move(error));
   }

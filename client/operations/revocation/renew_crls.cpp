@@ -49,7 +49,7 @@ CommandResult<bool> renew_crl(Client& client, const ListRoot& list_root,
 
 bool has_refusal(Code code, const CommandError& problem) {
   return problem.exit == Exit::refused &&
-         std::ranges::count(problem.nodes, name(code), &NodeOutcome::code) > 0;
+         std::ranges::count(problem.nodes, code, &NodeOutcome::code) > 0;
 }
 
 bool is_crl_relied_on(const home::TrustStore& stored_trust, const ceremony::EpochRecord& record,
@@ -84,7 +84,7 @@ CommandResult<Done> check_stored_by_all(ListRoot& root,
   if (targets.size() < members.size())
     return usage("every member of the root must get the old revocations, but some are excluded",
                  "leave out --nodes");
-  CommandError lacking{Exit::too_few, std::string(name(Code::too_few_nodes)),
+  CommandError lacking{Exit::too_few, Code::too_few_nodes,
                        "not every member holds the list with the old revocations",
                        "each node must be running, and must trust the revocation root "
                        "(`quorate-node list trust`); then run the command again"};
@@ -95,7 +95,7 @@ CommandResult<Done> check_stored_by_all(ListRoot& root,
     if (node_state.newest.contains(document)) continue;
     const Error error =
         node_state.problem.value_or(Error{Code::field_not_allowed, "it holds another list"});
-    lacking.nodes.push_back({node.name, std::string(name(error.code)), error.message});
+    lacking.nodes.push_back({node.name, error.code, error.message});
   }
   if (lacking.nodes.empty()) return Done{};
   return Unexpected(std::move(lacking));

@@ -133,8 +133,8 @@ CommandResult<Done> add_stolen_keys(std::vector<RevocationTarget>& targets) {
 }
 
 Unexpected<CommandError> unknown_certificate(std::string message, std::string next) {
-  return Unexpected(
-      CommandError{Exit::usage, "unknown_certificate", std::move(message), std::move(next)});
+  return Unexpected(CommandError{Exit::usage, CommandCode::unknown_certificate, std::move(message),
+                                 std::move(next)});
 }
 
 CommandResult<Done> check_options(const ToRevoke& wanted,
@@ -255,7 +255,7 @@ LookUp search_afterwards(std::shared_ptr<LedgerLookUp> ledgers,
 
 // As a full one. It must not keep what is named off the list.
 bool is_fault_of_disk(const CommandResult<InLedgers>& read) {
-  return !read && read.error().code == name(Code::io);
+  return !read && read.error().code == Code::io;
 }
 
 // These say what gateways call people.

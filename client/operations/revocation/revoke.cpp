@@ -108,7 +108,7 @@ bool evaluate_unpinned(const Client& client, const ListRoot& root, const Revocat
                        Revocation& out) {
   const auto unpinned = unpinned_roots(client, root);
   for (const revocation::UnpinnedRoot& unpinned_root : unpinned) {
-    CommandError problem{Exit::too_few, "too_few_holders",
+    CommandError problem{Exit::too_few, CommandCode::too_few_holders,
                          "too few nodes vouch for the root " + unpinned_root.name +
                              ", so it may STILL SIGN for what the revocation list names",
                          "run the same command again when its members answer, or in a home that "
@@ -137,7 +137,7 @@ void write_results(Client& client, const ListRoot& root, const RevokeParams& par
   if (stored.empty() ||
       statement::list_document(stored.front().payload) != newest.front()->document) {
     return add_failure(out,
-                       rejection("field_not_allowed",
+                       rejection(Code::field_not_allowed,
                                  "this home has refused the newest list, so no CRL is made from it",
                                  "the warning above says why")
                            .value(),
@@ -222,7 +222,7 @@ CommandResult<Revocation> renew_with(Client& client, ListRoot& root, const Revok
   QUORATE_TRY(Revocation plain,
               run_revocation(client, root, {params}, {{}, {}, Goal::Signing::when_due}, {}));
   error.what = "the certificates that subscribers asked to revoke are NOT revoked: " + error.what;
-  if (std::ranges::count(error.nodes, name(Code::field_not_allowed), &NodeOutcome::code) > 0)
+  if (std::ranges::count(error.nodes, Code::field_not_allowed, &NodeOutcome::code) > 0)
     error.next =
         "this requester's profile needs `adds = \"x509\"`: " + manual_page("docs/use/acme.md");
   add_failure(plain, std::move(error), client.observer());
@@ -239,7 +239,7 @@ CommandResult<Revocation> postpone_renewal(Client& client, ListRoot& root,
   if (requested > 0)
     add_failure(
         out,
-        rejection("pending",
+        rejection(CommandCode::pending,
                   std::to_string(requested) +
                       " certificates that subscribers asked to revoke are NOT revoked, "
                       "because another revocation waits for approvals",
@@ -274,7 +274,7 @@ CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
   if (admitted.over_capacity > 0) {
     add_failure(
         out,
-        {Exit::refused, "list_full",
+        {Exit::refused, Code::list_full,
          std::to_string(admitted.over_capacity) + " certificates that subscribers asked to revoke "
                                                   "are NOT revoked, because the list is half full",
          "`quorate revoke --renew --batch` makes room for 100,000 of each root, and "
@@ -283,7 +283,7 @@ CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
   }
   if (!requests.failed.empty()) {
     add_failure(out,
-                {Exit::too_few, std::string(name(Code::unreachable)),
+                {Exit::too_few, Code::unreachable,
                  "the list is in force, but may lack what subscribers have asked to revoke at " +
                      joined(requests.failed),
                  "start that front end; the next run adds its pending revocations"},
@@ -319,7 +319,7 @@ CommandResult<attestation::Envelope> sign_list(Client& client, const ListRoot& r
                                                const revocation::NextList& next,
                                                const ListSigning& signing, RevocationRun& run) {
   if (signing.is_forbidden)
-    return rejection("list_incomplete",
+    return rejection(CommandCode::list_incomplete,
                      "the list is in force, but the ledgers show further names or certificates of "
                      "the people on it, which are NOT revoked",
                      "unless its proposer left them out with --keep-servers or --except, run the "
@@ -333,7 +333,8 @@ CommandResult<attestation::Envelope> sign_list(Client& client, const ListRoot& r
       signing.admin_key ? sign_with_approval(client, record, statement, signing)
                         : sign_joint(client, record, statement, signing.credentials);
   if (!signature) {
-    if (signature.error().code == "pending") run.pending = statement::list_document(next.payload);
+    if (signature.error().code == CommandCode::pending)
+      run.pending = statement::list_document(next.payload);
     return Unexpected(std::move(signature).error());
   }
   note_others(client.observer(), *signature);
@@ -343,17 +344,17 @@ CommandResult<attestation::Envelope> sign_list(Client& client, const ListRoot& r
 
 // The code that tells client/revocation whether another list could help.
 Code cause_of(const CommandError& problem) {
-  if (problem.code == "pending") return Code::approval_missing;
+  if (problem.code == CommandCode::pending) return Code::approval_missing;
   for (const Code code : {Code::administrator_needed, Code::list_full, Code::batch_missing,
                           Code::field_not_allowed}) {
-    if (std::ranges::count(problem.nodes, name(code), &NodeOutcome::code) > 0) return code;
+    if (std::ranges::count(problem.nodes, code, &NodeOutcome::code) > 0) return code;
   }
   return problem.exit == Exit::too_few ? Code::too_few_nodes : Code::internal;
 }
 
 CommandError explained(const Error& failure) {
   if (failure.code == Code::list_full) {
-    return rejection("list_full", failure.message,
+    return rejection(Code::list_full, failure.message,
                      "each node's operator stops it and runs `quorate-node list free`; then revoke "
                      "again what is missing from `quorate revoke --list`")
         .value();
@@ -363,7 +364,7 @@ CommandError explained(const Error& failure) {
                          "free some disk space for the home, and run the same command again")
         .value();
   if (failure.code != Code::busy) return command_error(failure).value();
-  return {Exit::too_few, "too_few_holders", failure.message,
+  return {Exit::too_few, CommandCode::too_few_holders, failure.message,
           "run the command again; `quorate audit show` shows who asks for the other lists"};
 }
 
@@ -376,7 +377,7 @@ CommandError over_capacity(const Outcome& outcome) {
   } else if (statement::is_certificate_entry(first)) {
     next = "revoke the key that these certificates are for: `quorate revoke KEY.pub`";
   }
-  return rejection("list_full",
+  return rejection(Code::list_full,
                    "the revocation list has no room for " +
                        std::to_string(outcome.over_capacity.size()) +
                        " entries, which are NOT revoked; the first is " + first.value,
@@ -385,7 +386,7 @@ CommandError over_capacity(const Outcome& outcome) {
 }
 
 CommandError too_few_holders(const Outcome& outcome, const std::string& list_root) {
-  CommandError out{Exit::too_few, "too_few_holders", "",
+  CommandError out{Exit::too_few, CommandCode::too_few_holders, "",
                    "when those nodes answer, run the same command again"};
   std::vector<std::string> roots;
   for (const revocation::Holders& holders : outcome.holders) {
@@ -397,7 +398,7 @@ CommandError too_few_holders(const Outcome& outcome, const std::string& list_roo
       const bool does_not_trust =
           reason.code == Code::unknown_root || reason.code == Code::signature_invalid;
       out.nodes.push_back(
-          {member, std::string(name(reason.code)),
+          {member, reason.code,
            does_not_trust ? "it does not trust the lists of " + list_root : reason.message});
       if (does_not_trust) {
         out.next = "`quorate root show " + list_root + " --format ssh > " + list_root +
@@ -423,7 +424,7 @@ CommandError too_few_holders(const Outcome& outcome, const std::string& list_roo
 CommandError too_few_ledgers(const Outcome& outcome) {
   const revocation::Gap& gap = outcome.found.gaps.front();
   if (gap.lacks_people) {
-    return {Exit::too_few, "too_few_ledgers",
+    return {Exit::too_few, CommandCode::too_few_ledgers,
             "the list is in force, but the person may have other names: " + gap.why,
             "run the same command again as a client with the role auditor. If that does not help, "
             "upgrade those nodes, "
@@ -431,7 +432,7 @@ CommandError too_few_ledgers(const Outcome& outcome) {
   }
   const std::size_t more = outcome.found.gaps.size() - 1;
   return {
-      Exit::too_few, "too_few_ledgers",
+      Exit::too_few, CommandCode::too_few_ledgers,
       "the list is in force, but certificates may be missing from it: " + gap.why +
           (more > 0 ? " (and " + std::to_string(more) + " more such gaps)" : ""),
       "run the same command again when those nodes answer, as a client with the role auditor or "
@@ -471,7 +472,7 @@ CommandError in_doubt(const Outcome& outcome) {
   std::string message = "the list is in force, but ";
   if (doubts.size() == 1) {
     const UncertainMatchText text = describe_doubt(doubts.front());
-    return rejection("in_doubt", message + text.problem, text.advice).value();
+    return rejection(CommandCode::in_doubt, message + text.problem, text.advice).value();
   }
   message += std::to_string(doubts.size()) + " names or certificates are in doubt:";
   for (std::size_t i = 0; i < std::min(doubts.size(), max_shown); ++i) {
@@ -479,7 +480,8 @@ CommandError in_doubt(const Outcome& outcome) {
     message.append("\n  ").append(text.problem).append("\n    ").append(text.advice);
   }
   if (doubts.size() > max_shown) message += "\n  --json lists the others";
-  return rejection("in_doubt", message, "decide about each, and run the command again").value();
+  return rejection(CommandCode::in_doubt, message, "decide about each, and run the command again")
+      .value();
 }
 
 // None if it is missing or damaged.
@@ -642,7 +644,7 @@ CommandResult<Done> check_may_request_lists(const Client& client, const ListRoot
   };
   if (results.size() < root.record.members.threshold || !std::ranges::all_of(results, refuses))
     return Done{};
-  return rejection("refused", "the policy does not let you revoke", "ask an operator");
+  return rejection(CommandCode::refused, "the policy does not let you revoke", "ask an operator");
 }
 
 // Somebody who returned under a new name may still be called by the old one.

@@ -39,7 +39,8 @@ CommandResult<FoundCeremony> find_ceremony(const Client& client, const QuorumSna
     for (const ceremony::Waiting& waiting : answer.description->waiting)
       note(waiting.id, &FoundCeremony::waits_at);
     for (const rpc::DescribedCeremony& described : answer.description->ceremonies) {
-      if (described.state != "aborted") note(id(described.proposal), &FoundCeremony::open_at);
+      if (described.state != wire::CeremonyState::aborted)
+        note(id(described.proposal), &FoundCeremony::open_at);
     }
   }
   // The ceremony may wait at a node that was named, and is silent.
@@ -89,7 +90,7 @@ CommandResult<Done> check_has_handover(const Client& client, const WaitingFile& 
   if (ceremony::is_ruled_out(rpc::snapshot_of({}, snapshot.answers), base_of(*proposal)))
     return Done{};
   return rejection(
-      std::string(name(Code::handover_pending)),
+      Code::handover_pending,
       "this reshare has no hand-over, although the members may be able to make one: afterwards the "
       "root may sign for revoked people, and replace what it has released",
       "have it proposed again with this release; or, if that is intended, accept it with "
@@ -187,7 +188,7 @@ CommandResult<OperatorResult> accept_ceremony(Client& client, const AcceptParams
   QUORATE_TRY(const QuorumSnapshot snapshot, take_snapshot(client));
   QUORATE_TRY(const FoundCeremony found, find_ceremony(client, snapshot, typed));
   if (found.waits_at.empty() && params.sends_nothing) {
-    return rejection("not_waiting",
+    return rejection(CommandCode::not_waiting,
                      "no reachable node is waiting for its operator to accept " +
                          ceremony::short_id(found.id) + ", so nothing was saved",
                      "`quorate status` shows the pending ceremonies");

@@ -93,7 +93,7 @@ CommandResult<CertifyResult> sign_self_signatures(
     if (signature) {
       signatures.emplace(self, signature->bytes);
       if (!first) first.emplace(statement, *signature);
-    } else if (signature.error().code != "pending") {
+    } else if (signature.error().code != CommandCode::pending) {
       return Unexpected(for_administrators(signature.error(), params.output));
     } else if (waiting) {
       waiting->next += "; then the same for " + signature.error().file;
@@ -179,7 +179,7 @@ CommandResult<Done> certify_unless_certified(Client& client, const EpochRecord& 
   if (record.terms.empty()) return Done{};
   const auto stored = fetch_x509_root(client, record, client.options().timeout());
   if (stored) return publish_certificate(client, record, x509::certificate_type, stored->der);
-  if (stored.error().code != name(Code::evidence_missing)) return Unexpected(stored.error());
+  if (stored.error().code != Code::evidence_missing) return Unexpected(stored.error());
   return certify_new_root(client, record, signers);
 }
 

@@ -23,11 +23,11 @@ namespace {
 // How far a ceremony has come, where somebody still needs it.
 enum class Reached { nothing, open, dealt, confirmed, active };
 
-Reached reached_in(const std::string& state) {
-  if (state == "active") return Reached::active;
-  if (state == "confirmed") return Reached::confirmed;
-  if (state == "dealt") return Reached::dealt;
-  return state == "hello_sent" ? Reached::open : Reached::nothing;
+Reached reached_in(const OpenEnum<wire::CeremonyState>& state) {
+  if (state == wire::CeremonyState::active) return Reached::active;
+  if (state == wire::CeremonyState::confirmed) return Reached::confirmed;
+  if (state == wire::CeremonyState::dealt) return Reached::dealt;
+  return state == wire::CeremonyState::hello_sent ? Reached::open : Reached::nothing;
 }
 
 bool has_same_target(const Proposal& candidate, const Proposal& requested) {
@@ -164,11 +164,9 @@ CommandResult<std::optional<Unfinished>> find_unfinished(Client& client,
 }
 
 NodeOutcome outcome_of(const ceremony::MemberReport& member) {
-  std::string code(ceremony::name(member.conduct));
-  if (member.conduct == ceremony::ParticipantStatus::refused) {
-    const std::optional<Code> known = code_of_number(member.code);
-    code = known ? std::string(name(*known)) : "code " + std::to_string(member.code);
-  }
+  NodeCode code = member.conduct == ceremony::ParticipantStatus::refused
+                      ? refusal_code(member.code)
+                      : NodeCode::from_text(name(member.conduct));
   return {member.name, std::move(code), member.reason};
 }
 

@@ -24,9 +24,8 @@ bool may_pass(Code code) {
 bool is_over(const OpenCeremony& opening) {
   constexpr std::array for_good = {Code::ceremony_ended, Code::epoch_used, Code::base_differs,
                                    Code::rolled_back};
-  return opening.failure && std::ranges::any_of(for_good, [&](Code code) {
-           return opening.failure->code == name(code);
-         });
+  return opening.failure &&
+         std::ranges::any_of(for_good, [&](Code code) { return opening.failure->code == code; });
 }
 
 void request_open(Client& client, const QuorumSnapshot& snapshot, const Signers& signers,
@@ -91,7 +90,7 @@ void announce_waiting(const Client& client, const std::vector<OpenCeremony>& ope
 }
 
 void give_up_waiting(const Client& client, std::vector<OpenCeremony>& opened) {
-  CommandError reason{Exit::refused, std::string(name(Code::operator_missing)),
+  CommandError reason{Exit::refused, Code::operator_missing,
                       "still waiting for " + awaited_consent(client.roster(), opened), ""};
   std::uint64_t ends = UINT64_MAX;
   for (const OpenCeremony& opening : opened) {
@@ -107,8 +106,7 @@ void give_up_waiting(const Client& client, std::vector<OpenCeremony>& opened) {
                 "`; then run the same command again, before " + ceremony::format_minute(ends) +
                 ". With --wait it keeps waiting for them";
   if (std::ranges::count(reason.nodes, reason.code, &NodeOutcome::code) == 0) {
-    reason = {Exit::too_few, std::string(name(Code::too_few_nodes)),
-              "some nodes can't take part at the moment",
+    reason = {Exit::too_few, Code::too_few_nodes, "some nodes can't take part at the moment",
               "run the same command again when they can", reason.nodes};
   }
   for (OpenCeremony& opening : opened) {
@@ -125,7 +123,7 @@ void evaluate_openings(const std::vector<StepAnswer>& answers, OpenCeremony& cer
   const auto wait_for = [&](const StepAnswer& answer) {
     const Error& error = *answer.refusal;
     ceremony.waits_for.push_back(*answer.identity);
-    ceremony.reasons.push_back({answer.node, std::string(name(error.code)),
+    ceremony.reasons.push_back({answer.node, error.code,
                                 error.code == Code::operator_missing
                                     ? "its operator has not accepted yet"
                                     : error.message});
@@ -194,7 +192,7 @@ CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client,
   for (const OpenCeremony& opening : opened)
     files.push_back(proposals.path(id(opening.proposal)).string());
   for (OpenCeremony& opening : opened) {
-    if (!opening.failure || opening.failure->code != name(Code::administrators_missing)) continue;
+    if (!opening.failure || opening.failure->code != Code::administrators_missing) continue;
     opening.failure->file = proposals.path(id(opening.proposal)).string();
     opening.failure->next = administrators_advice(ceremony::proposal_namespace, joined(files, " "));
   }
@@ -258,7 +256,7 @@ std::optional<CommandError> failure_of(const Client& client,
   }
   if (all.empty()) return std::nullopt;
   std::stable_partition(all.begin(), all.end(), [](const CommandError& error) {
-    return error.code != name(Code::operator_missing);
+    return error.code != Code::operator_missing;
   });
   for (std::size_t i = 1; i < all.size(); ++i) client.observer().explain(all[i]);
   return all.front();

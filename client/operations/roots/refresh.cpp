@@ -20,7 +20,7 @@ CommandResult<Done> check_all_have_shares(const Client& client, const QuorumSnap
   if (lost == members.end()) return Done{};
   const std::string node = node_name(client.roster(), *lost);
   const rpc::DescribedRoot* root = snapshot.root_at(*lost, record);
-  if (root != nullptr && root->state == "retired") {
+  if (root != nullptr && root->state == wire::RootState::retired) {
     return command_error({Code::root_retired, record.root + " is retired at " + node});
   }
   return command_error(
@@ -58,7 +58,8 @@ Schedule schedule_of(const QuorumSnapshot& snapshot, const EpochRecord& record) 
                               return described.proposal.kind == ceremony::Kind::refresh &&
                                      described.proposal.base == record.members &&
                                      described.proposal.root == record.root &&
-                                     described.state != "aborted" && described.state != "spoiled";
+                                     described.state != wire::CeremonyState::aborted &&
+                                     described.state != wire::CeremonyState::spoiled;
                             });
   }
   return schedule;
@@ -66,22 +67,23 @@ Schedule schedule_of(const QuorumSnapshot& snapshot, const EpochRecord& record) 
 
 TimedRefresh run_timer(Client& client, QuorumSnapshot& snapshot, const std::string& name,
                        const RefreshParams& params) {
-  if (std::ranges::count(params.excepted, name) > 0) return {"no_timer", "left out by --except"};
+  if (std::ranges::count(params.excepted, name) > 0)
+    return {RefreshState::no_timer, "left out by --except"};
   const CommandResult<ceremony::Base> base = find_base(client, snapshot, name);
-  if (!base) return {"overdue", base.error().what};
+  if (!base) return {RefreshState::overdue, base.error().what};
   const EpochRecord& record = base->record;
 
   const Identities members = identities_of(record.members);
   if (std::ranges::none_of(members,
                            [&](const auto& node) { return snapshot.of(node) != nullptr; })) {
-    return {"overdue", "none of its members answers"};
+    return {RefreshState::overdue, "none of its members answers"};
   }
   const Schedule schedule = schedule_of(snapshot, record);
-  const std::string late = schedule.is_overdue ? "overdue" : "postponed";
+  const RefreshState late = schedule.is_overdue ? RefreshState::overdue : RefreshState::postponed;
   if (!schedule.is_wanted)
-    return {"no_timer", "no member has a share and `refresh_every` in its node.toml"};
+    return {RefreshState::no_timer, "no member has a share and `refresh_every` in its node.toml"};
   if (now_s() < schedule.due && !schedule.is_under_way) {
-    return {schedule.is_overdue ? late : "not_due",
+    return {schedule.is_overdue ? late : RefreshState::not_due,
             "all members take part from " + ceremony::format_minute(schedule.due)};
   }
   if (!schedule.unwilling.empty()) {
@@ -96,7 +98,7 @@ TimedRefresh run_timer(Client& client, QuorumSnapshot& snapshot, const std::stri
   if (!clients)
     client.observer().warn("warning: the refresh was overdue and went ahead, although " +
                            clients.error().what);
-  return {"refreshed", "epoch " + std::to_string(next->members.epoch)};
+  return {RefreshState::refreshed, "epoch " + std::to_string(next->members.epoch)};
 }
 
 }  // namespace

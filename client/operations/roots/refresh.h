@@ -3,6 +3,7 @@
 #pragma once
 
 #include "client/operations/roots/lead_ceremony.h"
+#include "crypto/base/open_enum.h"
 
 namespace quorate::operations {
 
@@ -15,8 +16,10 @@ struct RefreshParams {
 
 CommandResult<EpochRecord> refresh_root(Client& client, const RefreshParams& params);
 
+QUORATE_NAMED_ENUM(RefreshState, refreshed, not_due, no_timer, postponed, overdue);
+
 struct TimedRefresh {
-  std::string state;  // refreshed, not_due, no_timer, postponed or overdue
+  RefreshState state;
   std::string reason;
   std::string root{};
 };

@@ -316,7 +316,7 @@ UnprovenRoots unproven_roots(const home::Roster& roster, const QuorumSnapshot& s
     return known != nullptr && !known->is_retired && !leaves(node) && snapshot.of(node) == nullptr;
   };
   const auto is_unproven = [&](const rpc::DescribedRoot& root) {
-    return root.state != "retired" && root.state != "removed" &&
+    return root.state != wire::RootState::retired && root.state != wire::RootState::removed &&
            std::ranges::any_of(identities_of(root.record.members), leaves) &&
            std::ranges::count(pinned, root.record.root_id(), &EpochRecord::root_id) == 0;
   };

@@ -196,7 +196,7 @@ CommandResult<Done> bring_lists(Client& client, home::TrustStore& stored_trust,
   QUORATE_TRY(const auto lists, HomeLists::open(client, stored_trust, std::move(list_roots)));
   QUORATE_CHECK(lists->exchange().gather());
   QUORATE_TRY(const std::vector<EpochRecord> roots, client.roots());
-  CommandError out{Exit::too_few, "too_few_holders", "",
+  CommandError out{Exit::too_few, CommandCode::too_few_holders, "",
                    "run the same command again when they answer"};
   std::vector<std::string> names;
   for (const home::Node& node : lists->nodes().all()) {
@@ -208,7 +208,7 @@ CommandResult<Done> bring_lists(Client& client, home::TrustStore& stored_trust,
             .shown(node, *lacking)
             .problem.value_or(Error{Code::field_not_allowed, "it does not hold the newest list"});
     names.push_back(node.name);
-    out.nodes.push_back({node.name, std::string(name(error.code)), error.message});
+    out.nodes.push_back({node.name, error.code, error.message});
     if (error.code != Code::unknown_root && error.code != Code::signature_invalid) continue;
     out.next =
         "`quorate root show " + name_of_list_root(client, *lacking) +
@@ -241,7 +241,7 @@ CommandResult<Done> check_handover_would_work(Client& client, const QuorumSnapsh
       ceremony::try_notes(connected, rpc::snapshot_of({base}, snapshot.answers), base, target);
   if (obstacles.empty()) return Done{};
   CommandError out{
-      Exit::refused, std::string(name(Code::note_invalid)),
+      Exit::refused, Code::note_invalid,
       "nothing was changed: after this reshare members could not learn what is revoked, "
       "and would sign nothing",
       ""};
@@ -266,7 +266,7 @@ std::vector<std::string> republish(Client& client, const EpochRecord& record) {
   client.observer().warn(
       "new members lack the root's certificate until the next `quorate root certify`: " +
       published.error().what);
-  const bool has_none_yet = published.error().code == name(Code::evidence_missing);
+  const bool has_none_yet = published.error().code == Code::evidence_missing;
   if (!has_none_yet) undone.push_back("the certificate of " + record.root);
   return undone;
 }
@@ -443,13 +443,13 @@ CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {
   for (const home::Node& node : carried.finished) done.finished.push_back(node.name);
 
   CommandError out{
-      Exit::too_few, std::string(quorate::name(Code::handover_pending)),
+      Exit::too_few, Code::handover_pending,
       "the root " + name + " is in epoch " + std::to_string(record.members.epoch) +
           ", but these members may not know yet what is revoked, and sign nothing until then",
       "when they and the former members answer, run `quorate root handover " + name +
           "`; if too few of those are left, reshare again with --without-handover"};
   for (const auto& [node, reason] : carried.waiting)
-    out.nodes.push_back({node.name, std::string(quorate::name(reason.code)), reason.message});
+    out.nodes.push_back({node.name, reason.code, reason.message});
   for (const ceremony::Member& member : record.members.members) {
     const home::NodeSnapshot* snapshot = survey.find(member.identity);
     const home::RootAtNode* root = snapshot == nullptr ? nullptr : snapshot->root(pinned.root_id());
@@ -458,8 +458,7 @@ CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {
     const Error error = snapshot != nullptr && snapshot->problem
                             ? *snapshot->problem
                             : Error{Code::epoch_behind, "it does not report this epoch"};
-    out.nodes.push_back({node_name(client.roster(), member.identity),
-                         std::string(quorate::name(error.code)), error.message});
+    out.nodes.push_back({node_name(client.roster(), member.identity), error.code, error.message});
   }
   if (out.nodes.empty()) return done;
   return Unexpected(std::move(out));

@@ -73,7 +73,8 @@ void warn_of_unfinished(const Observer& observer, const rpc::NodeDescription& an
   const bool holds_a_part =
       std::ranges::any_of(answer.description->ceremonies, [&](const auto& described) {
         return described.proposal.root == record.root &&
-               (described.state == "confirmed" || described.state == "spoiled");
+               (described.state == wire::CeremonyState::confirmed ||
+                described.state == wire::CeremonyState::spoiled);
       });
   if (!holds_a_part || record.members.find(answer.node.identity) != nullptr) return;
   observer.warn("warning: " + answer.node.name +
@@ -220,7 +221,7 @@ CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
   QUORATE_TRY(std::vector<StepAnswer> answers, call_step(client, root.present, call));
   std::size_t accepted_count = 0;
   for (StepAnswer& answer : answers) {
-    if (answer.state == "taken_back")
+    if (answer.state == wire::CeremonyState::taken_back)
       answer.refusal = Error{Code::ceremony_ended, "its operator has taken it back"};
     if (!answer.refusal) ++accepted_count;
     if (answer.refusal && answer.refusal->code == Code::ceremony_ended) proposals.forget(id);
@@ -233,7 +234,7 @@ CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
                                  ? ", and the others are enough to sign"
                                  : "");
   if (auto refused = refusals_of(answers, count)) {
-    refused->next = refused->code == name(Code::administrators_missing)
+    refused->next = refused->code == Code::administrators_missing
                         ? administrators_advice(ceremony::retire_namespace, proposals.path(id))
                         : "each node accepts it separately: to continue, run the same command "
                           "without --from and --until";

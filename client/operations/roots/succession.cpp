@@ -125,7 +125,7 @@ Acknowledged count_acknowledging(const QuorumSnapshot& snapshot, const EpochReco
 Unexpected<CommandError> members_are_silent(const home::Roster& roster,
                                             const QuorumSnapshot& snapshot,
                                             const EpochRecord& record, const std::string& whether) {
-  CommandError reason{Exit::too_few, std::string(name(Code::too_few_nodes)),
+  CommandError reason{Exit::too_few, Code::too_few_nodes,
                       "too few members of " + record.root + " say whether " + whether,
                       "try again when they answer; `quorate root show " + record.root +
                           " --format F` prints that root alone"};
@@ -185,7 +185,7 @@ CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
       return command_error({Code::too_few_nodes, "too few nodes vouch for " + next.agreed->by +
                                                      ", the successor of " + last.root});
     if (found->root_id() != next.agreed->id || found->purpose != last.purpose)
-      return rejection(std::string(name(Code::not_pinned)),
+      return rejection(Code::not_pinned,
                        "the successor of " + last.root + " is not the root " + found->root +
                            " that is pinned here, or has another purpose",
                        "compare `quorate root show " + found->root + "` with the operators");
@@ -215,7 +215,7 @@ CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
   std::erase_if(
       line, [&](const EpochRecord& candidate) { return is_retired(roster, snapshot, candidate); });
   if (!line.empty()) return line;
-  return rejection(std::string(name(Code::root_retired)),
+  return rejection(Code::root_retired,
                    "the root " + record.root + " is retired, and has no successor",
                    "`quorate root list` shows the roots");
 }

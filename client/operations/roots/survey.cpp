@@ -51,8 +51,9 @@ const rpc::DescribedRoot* QuorumSnapshot::root_at(const Point& node,
 
 bool QuorumSnapshot::has_share(const Point& node, const EpochRecord& record) const {
   const rpc::DescribedRoot* root = root_at(node, record);
-  return root != nullptr && (root->state == "active" || root->state == "retiring" ||
-                             root->state == name(Code::handover_pending));
+  return root != nullptr &&
+         (root->state == wire::RootState::active || root->state == wire::RootState::retiring ||
+          root->state == wire::RootState::handover_pending);
 }
 
 ceremony::ProposalBounds QuorumSnapshot::bounds(const std::string& root,
@@ -97,7 +98,7 @@ bool is_retired(const home::Roster& roster, const QuorumSnapshot& survey,
     const home::NodeSnapshot* node_snapshot = snapshot.find(node);
     const home::RootAtNode* root =
         node_snapshot == nullptr ? nullptr : node_snapshot->root(record.root_id());
-    return root != nullptr && root->state == "retired";
+    return root != nullptr && root->state == wire::RootState::retired;
   });
 }
 
@@ -140,14 +141,12 @@ std::optional<NodeOutcome> absence_reason(const home::Roster& roster,
     if (answer.node.identity != node) continue;
     if (!answer.description) {
       const Error& error = answer.description.error();
-      return NodeOutcome{called, std::string(name(error.code)), error.message};
+      return NodeOutcome{called, error.code, error.message};
     }
     if (answer.description->protocol != encoding::Protocol::v1) return std::nullopt;
-    return NodeOutcome{called, std::string(name(Code::unknown_kind)),
-                       "it runs an older release: upgrade it first"};
+    return NodeOutcome{called, Code::unknown_kind, "it runs an older release: upgrade it first"};
   }
-  return NodeOutcome{called, std::string(name(Code::unreachable)),
-                     "it is not in roster.toml, or not in --nodes"};
+  return NodeOutcome{called, Code::unreachable, "it is not in roster.toml, or not in --nodes"};
 }
 
 CommandResult<Done> check_present(const home::Roster& roster, const QuorumSnapshot& snapshot,
@@ -161,7 +160,7 @@ CommandResult<Done> check_present(const home::Roster& roster, const QuorumSnapsh
     }
   }
   if (absent.empty()) return Done{};
-  return Unexpected(CommandError{Exit::too_few, std::string(name(Code::too_few_nodes)),
+  return Unexpected(CommandError{Exit::too_few, Code::too_few_nodes,
                                  "this can't be done without " + names_of(roster, absent), next,
                                  std::move(reasons)});
 }
@@ -179,12 +178,12 @@ CommandResult<Done> check_releases(const home::Roster& roster, const QuorumSnaps
     const rpc::Description* description = snapshot.of(node);
     if (description == nullptr || description->features.contains(feature)) continue;
     old.push_back(node);
-    reasons.push_back({node_name(roster, node), std::string(name(Code::unknown_kind)),
+    reasons.push_back({node_name(roster, node), Code::unknown_kind,
                        "it runs an older release: upgrade it first"});
   }
   if (old.empty()) return Done{};
   return Unexpected(CommandError{
-      Exit::too_few, std::string(name(Code::too_few_nodes)),
+      Exit::too_few, Code::too_few_nodes,
       std::string("nodes of an older release can't be members of ") +
           (is_integration ? "a root for mutual TLS or cosign" : "an RSA root for OpenPGP"),
       "upgrade " + names_of(roster, old) + ", or choose other members", std::move(reasons)});
@@ -240,7 +239,8 @@ CommandResult<std::vector<StepAnswer>> call_step(Client& client, const Identitie
       if (auto known = wire::decode(answers[i]->ceremony().known()))
         out[i].known = *std::move(known);
     } else {
-      out[i].state = printable(answers[i]->ceremony().state());
+      out[i].state =
+          OpenEnum<wire::CeremonyState>::from_text(printable(answers[i]->ceremony().state()));
     }
   }
   return out;
@@ -252,8 +252,7 @@ std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
   for (const StepAnswer& answer : answers) {
     if (!answer.refusal) continue;
     if (!out) out = command_error({answer.refusal->code, message}).value();
-    out->nodes.push_back(
-        {answer.node, std::string(name(answer.refusal->code)), answer.refusal->message});
+    out->nodes.push_back({answer.node, answer.refusal->code, answer.refusal->message});
   }
   return out;
 }

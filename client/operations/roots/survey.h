@@ -70,7 +70,7 @@ struct StepAnswer {
   std::string node;
   std::optional<Error> refusal{};  // also if the node can't be reached
   std::optional<ceremony::SignedTranscript> known{};
-  std::string state{};
+  OpenEnum<wire::CeremonyState> state{};
   std::vector<encoding::Signed> evidence{};
   std::optional<ed25519::Point> identity{};  // of a node that was asked; its name may change
 };

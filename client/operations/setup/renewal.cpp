@@ -29,7 +29,7 @@ CommandResult<std::uint64_t> renew_lists(Client& client, const ListRenewalParams
   // revoke() only warns of a CRL that this home never had.
   for (const EpochRecord& record : renewed.outcome.x509_roots) {
     if (std::ranges::count(renewed.crls, record.root, &WrittenCrl::root) > 0) continue;
-    return rejection(std::string(name(Code::requester_not_allowed)),
+    return rejection(Code::requester_not_allowed,
                      "the list and the KRL are signed, but the CRL of " + record.root + " is not",
                      "have the operators allow it in a profile with statement = \"crl\", and run "
                      "the same command again");

@@ -7,6 +7,7 @@
 #include "client/rpc/asks.h"
 #include "client/rpc/node_connections.h"
 #include "crypto/base/hex.h"
+#include "crypto/base/refusal_class.h"
 #include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/encoding/protocol.h"
@@ -86,7 +87,7 @@ std::string advice_on_refusals(const signing::Report& report) {
   if (code == number(Code::revoked)) {
     return "`quorate revoke --list` shows who and what is revoked; nothing is signed for them";
   }
-  if (code >= 100 && code < 200) {
+  if (refusal_class(code) == RefusalClass::form) {
     return "the request itself is wrong: `quorate request show` lists its fields";
   }
   if (code == number(Code::token_expired)) return "get a new ID token from the identity provider";
@@ -97,12 +98,12 @@ std::string advice_on_refusals(const signing::Report& report) {
     return "the nodes' reasons say what is wrong with the ID token: get another one, or ask their "
            "operators to change the [[issuer]] in the policy";
   }
-  if (code >= 200 && code < 300) {
+  if (refusal_class(code) == RefusalClass::identity) {
     return "the nodes do not accept these credentials: name another key with --key, or ask their "
            "operators to admit the card that `quorate join NAME` prints";
   }
   if (code == number(Code::rate_limited)) return "try again later";
-  if (code >= 300 && code < 400) {
+  if (refusal_class(code) == RefusalClass::policy) {
     return "ask for what the nodes allow, or ask their operators to change the profile in "
            "the policy";
   }
@@ -116,8 +117,8 @@ bool misses_approvals(const signing::NodeReport& node) {
 
 CommandError error_of(const signing::Report& report) {
   if (report.outcome == signing::Outcome::refused)
-    return {Exit::refused, "refused", report.summary(), advice_on_refusals(report)};
-  return {Exit::too_few, std::string(name(Code::too_few_nodes)), report.summary(),
+    return {Exit::refused, CommandCode::refused, report.summary(), advice_on_refusals(report)};
+  return {Exit::too_few, Code::too_few_nodes, report.summary(),
           "start the nodes that are missing, or ask their operators; `quorate status` shows them"};
 }
 
@@ -176,11 +177,8 @@ std::optional<ceremony::SignedTranscript> certificate_of(
 }  // namespace
 
 NodeOutcome node_outcome(const signing::NodeReport& node) {
-  std::string code(signing::name(node.conduct));
-  if (node.conduct == signing::SignerStatus::refused) {
-    const std::optional<Code> known = code_of_number(node.code);
-    code = known ? std::string(name(*known)) : "code " + std::to_string(node.code);
-  }
+  NodeCode code =
+      node.conduct == signing::SignerStatus::refused ? refusal_code(node.code) : node.conduct;
   const std::string reason =
       node.reason + (must_be_upgraded(node) ? "; " + node.name + " must be upgraded for this" : "");
   return {node.name, std::move(code), reason, node.verdict};

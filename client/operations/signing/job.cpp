@@ -18,7 +18,7 @@ namespace quorate::operations {
 namespace {
 
 bool is_pending(const CommandResult<Signature>& outcome) {
-  return !outcome && outcome.error().code == "pending";
+  return !outcome && outcome.error().code == CommandCode::pending;
 }
 
 CommandResult<Signed> finish_job(const Client& client, const ceremony::EpochRecord& record,
@@ -85,7 +85,7 @@ CommandResult<Signature> sign_job(Client& client, const ceremony::EpochRecord& r
   SuccessorQuery query(client, *quorum, record);
   return sign(client, record, job.statement, params.credentials, [&]() -> CommandResult<Done> {
     if (!query.finish()) return Done{};
-    return rejection(std::string(root_replaced), "the root " + record.root + " is replaced");
+    return rejection(root_replaced(), "the root " + record.root + " is replaced");
   });
 }
 
@@ -384,7 +384,7 @@ std::optional<ceremony::EpochRecord> SuccessorQuery::finish() {
 }
 
 bool is_refused_by_root(const CommandError& error) {
-  return !error.nodes.empty() && error.code != "pending";
+  return !error.nodes.empty() && error.code != CommandCode::pending;
 }
 
 CommandResult<Exit> with_root(Client& client, statement::Kind kind, RequestParams request,
@@ -399,7 +399,7 @@ CommandResult<Exit> with_root(Client& client, statement::Kind kind, RequestParam
     RequestParams looking = request;
     looking.looks_for_successor = true;
     CommandResult<Exit> ended = run(looking);
-    if (ended || ended.error().code != root_replaced) return ended;
+    if (ended || ended.error().code != root_replaced()) return ended;
   }
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   const std::optional<ceremony::EpochRecord> next = SuccessorQuery(client, *quorum, old).finish();

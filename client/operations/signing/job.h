@@ -163,6 +163,6 @@ class SuccessorQuery {
 };
 
 // What sign_or_save() fails with, before it has sent anything, if it finds the root replaced.
-inline constexpr std::string_view root_replaced = "root_replaced";
+inline ErrorCode root_replaced() { return ErrorCode::from_text("root_replaced"); }
 
 }  // namespace quorate::operations

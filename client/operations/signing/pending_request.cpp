@@ -49,13 +49,13 @@ constexpr std::array passing_codes = {
     Code::rolled_back,  Code::ledger_unavailable,   Code::handover_pending,    Code::share_missing};
 
 bool has_code_of(const NodeOutcome& node, std::span<const Code> codes) {
-  return std::ranges::any_of(codes, [&](Code code) { return node.code == name(code); });
+  return std::ranges::any_of(codes, [&](Code code) { return node.code == code; });
 }
 
 // A revoked approver gets the same code as a revoked requester.
 bool requires_approvals(const NodeOutcome& node) {
   return has_code_of(node, approval_codes) ||
-         (node.code == name(Code::revoked) && node.reason.starts_with(reasons::of_an_approval));
+         (node.code == Code::revoked && node.reason.starts_with(reasons::of_an_approval));
 }
 
 // Whether so many members refuse for good that the others are too few.
@@ -63,7 +63,7 @@ bool is_final(const CommandError& error, const ceremony::EpochRecord& root) {
   if (error.nodes.empty()) return true;  // it failed here, and not at the nodes
   const auto against = std::ranges::count_if(error.nodes, [](const NodeOutcome& node) {
     using enum signing::SignerStatus;
-    const auto is = [&](auto conduct) { return node.code == signing::name(conduct); };
+    const auto is = [&](auto conduct) { return node.code == conduct; };
     return !std::ranges::any_of(std::array{answered, silent, unreachable, unstable}, is) &&
            !requires_approvals(node) && !has_code_of(node, passing_codes);
   });
@@ -193,7 +193,7 @@ class Wait {
     CommandResult<Signature> signature = sign_as_it_is(client_, root, statement_, request_, file_);
     if (signature || is_final(signature.error(), root)) return signature;
     keep_approvals(client_, file_, request_);
-    is_unsent_ = signature.error().code != "pending";
+    is_unsent_ = signature.error().code != CommandCode::pending;
     if (is_unsent_)
       report_once("not signed yet, and it will be sent again: " + signature.error().what);
     return signature;
@@ -214,9 +214,10 @@ class Wait {
     std::vector<std::string> people;
     for (const wire::Declined& refusal : summary.declined) people.push_back(refusal.person);
     if (people.empty())
-      return rejection("declined", "the nodes know nobody who could approve this request",
+      return rejection(CommandCode::declined,
+                       "the nodes know nobody who could approve this request",
                        "ask their operators to admit an approver");
-    return rejection("declined",
+    return rejection(CommandCode::declined,
                      enumerated(people, " and ") +
                          " declined the request, and nobody is left who could approve it",
                      "talk to them, and make the request again");
@@ -313,7 +314,7 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
   const std::string id =
       is_by_file ? path : signing::short_id(statement::request_id(request.statement));
   refusal.exit = Exit::refused;
-  refusal.code = "pending";
+  refusal.code = CommandCode::pending;
   refusal.what = "the request waits for approvals, and can be completed until " +
                  until(statement.not_after) + "; it is kept in " + display(saved_path);
   const std::string advice = advice_on_approvers(client, refusal);
@@ -329,8 +330,7 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
                    ") waits for other operators until " + until(statement.not_after);
     refusal.next = "have them run `quorate approve --all`, which also finishes it";
     std::erase_if(refusal.nodes, [](const NodeOutcome& node) {
-      return node.code == name(Code::approval_missing) ||
-             node.code == signing::name(signing::SignerStatus::answered);
+      return node.code == Code::approval_missing || node.code == signing::SignerStatus::answered;
     });
   }
   refusal.file = saved_path;
@@ -338,7 +338,7 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
 }
 
 bool lacks_approvals(const CommandError& error) {
-  return error.code == "pending" || std::ranges::any_of(error.nodes, requires_approvals);
+  return error.code == CommandCode::pending || std::ranges::any_of(error.nodes, requires_approvals);
 }
 
 void remember_target(const Client& client, const Path& request_file, const PendingTarget& target) {
@@ -363,7 +363,7 @@ std::optional<PendingTarget> remembered_target(const Path& request_file) {
 CommandResult<Signature> wait_for_approvals(Client& client, const ceremony::EpochRecord& record,
                                             const statement::Statement& statement, const Path& file,
                                             const CommandError& refusal) {
-  if (refusal.code != "pending" && is_final(refusal, record)) return Unexpected(refusal);
+  if (refusal.code != CommandCode::pending && is_final(refusal, record)) return Unexpected(refusal);
   QUORATE_TRY(statement::Request request, home::read_request(file));
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(Inboxes inboxes, Inboxes::open(client));
@@ -496,7 +496,7 @@ std::vector<NodeOutcome> failures_in(const InboxAnswers& answers) {
   for (const rpc::NodeInbox& answer : answers) {
     if (answer.pending_requests) continue;
     const Error& error = answer.pending_requests.error();
-    failures.push_back({answer.node.name, std::string(name(error.code)), printable(error.message)});
+    failures.push_back({answer.node.name, error.code, printable(error.message)});
   }
   return failures;
 }

@@ -254,7 +254,7 @@ CommandResult<Signature> gather_all(Client& client, std::optional<rpc::Signing>&
 
 std::string advice_for_guest(const std::vector<NodeOutcome>& nodes) {
   const auto has_code = [&](auto... codes) {
-    return ((std::ranges::count(nodes, name(codes), &NodeOutcome::code) > 0) || ...);
+    return ((std::ranges::count(nodes, codes, &NodeOutcome::code) > 0) || ...);
   };
   if (has_code(Code::revoked)) return "you or your key are revoked: ask an administrator";
   if (has_code(Code::requester_not_allowed))
@@ -494,7 +494,8 @@ CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& recor
   statement::Request approved = request;
   if (!fetch_approvals(client, record, approved)) return signature;
   signature = sign_as_it_is(client, record, statement, approved, file);
-  if (signature || signature.error().code != "refused") keep_approvals(client, *file, approved);
+  if (signature || signature.error().code != CommandCode::refused)
+    keep_approvals(client, *file, approved);
   return signature;
 }
 
@@ -526,7 +527,7 @@ std::string format_signers(const Signature& signature) {
 void note_others(const Observer& observer, const Signature& signature) {
   for (const NodeOutcome& node : signature.other_nodes) {
     // That a node is away is what a threshold is for; `quorate status` shows it.
-    if (node.code == signing::name(signing::SignerStatus::unreachable)) continue;
+    if (node.code == signing::SignerStatus::unreachable) continue;
     observer.warn("signed, but note: " + node.node + " " + formatted(node));
   }
 }
@@ -540,10 +541,10 @@ std::uint64_t lifetime_for_approvals(const statement::Statement& statement,
 
 std::optional<std::uint64_t> shorter_lifetime(const CommandError& refusal,
                                               std::uint64_t lifetime_s) {
-  if (refusal.code == "pending" || lifetime_s <= default_lifetime_s) return std::nullopt;
+  if (refusal.code == CommandCode::pending || lifetime_s <= default_lifetime_s) return std::nullopt;
   std::optional<std::uint64_t> least_s;
   for (const NodeOutcome& node : refusal.nodes) {
-    if (node.code == name(Code::life))
+    if (node.code == Code::life)
       least_s = std::min(least_s.value_or(UINT64_MAX), lifetime_allowed_by(node.reason));
   }
   if (!least_s) return std::nullopt;

@@ -20,7 +20,7 @@ using NotTaken = std::optional<CommandError>;
 NotTaken not_taken(const home::TrustFolder& folder, const std::string& description,
                    const Error& error) {
   return rejection(
-             std::string(name(error.code)),
+             error.code,
              description + " in " + display(folder.folder()) + " is not valid: " + error.message,
              "fetch the folder again; if that does not help, ask those who publish it")
       .value();
@@ -89,18 +89,18 @@ CommandResult<Done> check_crls_came(const TrustStore& stored_trust, const home::
     if (record.terms.empty() || !from.has_crl(record.root) ||
         current_crl(stored_trust.folder(), record, stored_trust))
       continue;
-    return rejection("stale", "the root " + record.root + " has no CRL of the newest list here",
-                     "run `quorate revoke --renew --to DIR` where the folder is made, and fetch it "
-                     "again; if the root has ended, remove " +
-                         display(from.crl(record.root)) + " and " +
-                         display(from.der_crl(record.root)));
+    return rejection(
+        CommandCode::stale, "the root " + record.root + " has no CRL of the newest list here",
+        "run `quorate revoke --renew --to DIR` where the folder is made, and fetch it "
+        "again; if the root has ended, remove " +
+            display(from.crl(record.root)) + " and " + display(from.der_crl(record.root)));
   }
   return Done{};
 }
 
 CommandResult<TrustStore> followed(TrustStore stored_trust) {
   const CommandResult<const statement::TrustRoot*> root = follow_bundle(stored_trust);
-  if (!root && root.error().code != "bundle_expired") return Unexpected(root.error());
+  if (!root && root.error().code != CommandCode::bundle_expired) return Unexpected(root.error());
   return stored_trust;
 }
 
@@ -119,7 +119,7 @@ CommandResult<std::vector<NodeTrustDocument>> request_bundle(Client& client, std
 }
 
 Unexpected<CommandError> split_error(const TrustStore& stored_trust, const Error& error) {
-  return rejection("split", error.message,
+  return rejection(CommandCode::split, error.message,
                    "ask the people who sign the bundles which one is right; the proof is in " +
                        display(stored_trust.folder().folder()) + "/split-1.json and split-2.json");
 }
@@ -158,7 +158,7 @@ CommandResult<Done> find_first(Client& client, TrustStore& stored_trust) {
     });
     if (!is_there) break;
   }
-  return rejection("unknown_bundle",
+  return rejection(CommandCode::unknown_bundle,
                    "no node has the trust bundle " + to_hex(stored_trust.chain()->first()),
                    "check the hash with the person who gave it to you; `--from DIR` reads a trust "
                    "folder instead of asking the nodes");
@@ -333,9 +333,9 @@ CommandResult<const statement::TrustRoot*> follow_bundle(TrustStore& stored_trus
   if (!trusted) {
     const Error& error = trusted.error();
     if (error.code == Code::equivocation) return split_error(stored_trust, error);
-    if (error.code != Code::expired) return rejection(std::string(name(error.code)), error.message);
+    if (error.code != Code::expired) return rejection(error.code, error.message);
     return rejection(
-        "bundle_expired", error.message,
+        CommandCode::bundle_expired, error.message,
         "`quorate trust update` fetches the next bundle; if there is none, the people "
         "who sign bundles make it with `quorate trust renew` or `quorate trust propose`");
   }
@@ -357,8 +357,7 @@ CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists
     const revocation::Shown& node_state = lists.exchange().shown(node, root_id);
     if (node_state.problem && node_state.newest.empty() &&
         node_state.problem->code != Code::unknown_root)
-      silent.push_back(
-          {node.name, std::string(name(node_state.problem->code)), node_state.problem->message});
+      silent.push_back({node.name, node_state.problem->code, node_state.problem->message});
   }
   if (node_count - silent.size() >= needed) return lists.check_has_newest();
   auto few = command_error(
@@ -457,7 +456,7 @@ CommandResult<Done> HomeLists::check_has_newest() const {
   if (!stored_.followed_root()) return Done{};
   const std::uint64_t highest = exchange_.highest_number(*stored_.followed_root());
   if (stored_.lists()->number() >= highest) return Done{};
-  return rejection("stale",
+  return rejection(CommandCode::stale,
                    "the revocation list " + std::to_string(highest) +
                        " is signed, but this home could not accept it: the warning above says why",
                    "if a batch is missing, start the nodes that are down, or copy its file from "

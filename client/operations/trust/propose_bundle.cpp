@@ -56,7 +56,7 @@ class PendingBundle {
     }
     if (const std::optional<std::string> reason = missing()) {
       auto pending =
-          rejection("pending", "the trust bundle " + version + " waits: " + *reason,
+          rejection(CommandCode::pending, "the trust bundle " + version + " waits: " + *reason,
                     "send this file to the holders of the other roots, who run " + command + "");
       pending.value().file = file_.string();
       return pending;
@@ -308,10 +308,10 @@ CommandResult<std::string> renewal_draft(Client& client, const RenewBundleParams
 bool is_refused_by_all(const CommandError& error) {
   const auto may_have_approved = [](const NodeOutcome& node) {
     const ledger::Verdict* const verdict = node.verdict ? node.verdict->decided() : nullptr;
-    return node.code == "silent" ||
+    return node.code == signing::SignerStatus::silent ||
            (verdict != nullptr && verdict->decision == ledger::Decision::approve);
   };
-  return error.code == "refused" && std::ranges::none_of(error.nodes, may_have_approved);
+  return error.code == CommandCode::refused && std::ranges::none_of(error.nodes, may_have_approved);
 }
 
 // None unless an earlier run has left a bundle there that can still be signed.

@@ -129,7 +129,8 @@ void send_certificate(const Led& attack, Identifier member, const Messages& deal
   attack->client.call(
       *index, rpc::ceremony_call(ceremony::call::Activate{certificate(*attack, deals)}),
       [attack](const wire::v1::Answer& answer) {
-        const bool is_active = answer.has_ceremony() && answer.ceremony().state() == "active";
+        const bool is_active = answer.has_ceremony() &&
+                               answer.ceremony().state() == wire::name(wire::CeremonyState::active);
         if (is_active && attack->strategy == "rogue-key") sign_alone(*attack);
       });
 }

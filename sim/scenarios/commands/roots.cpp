@@ -102,8 +102,8 @@ std::set<ed25519::Point> members_without_share(const home::QuorumSnapshot& snaps
   for (const home::NodeSnapshot& response : snapshot.nodes) {
     const home::RootAtNode* own = response.root(base.root_id());
     if (own == nullptr || base.members.find(response.node.identity) == nullptr) continue;
-    if (own->state != "active" && own->state != "retiring" &&
-        own->state != name(Code::handover_pending))
+    if (own->state != wire::RootState::active && own->state != wire::RootState::retiring &&
+        own->state != wire::RootState::handover_pending)
       lacking.insert(response.node.identity);
   }
   return lacking;

@@ -79,7 +79,9 @@ std::optional<wire::HealthFault> Clients::describe(Replica& replica) {
   const std::optional<node::Answer> answer =
       site_.call(replica, node::Describe{.with_replicas = true});
   const auto* const description = answer_as<node::Description>(answer);
-  if (description == nullptr) return wire::HealthFault{"down", "", "it gives no description", true};
+  if (description == nullptr)
+    return wire::HealthFault{wire::HealthCode::from_text("down"), "", "it gives no description",
+                             true};
   if (const wire::HealthFault* const fault = wire::refusing(description->health.faults, "")) {
     cluster_.say(replica.name, "does not serve: " + fault->words);
     return *fault;

@@ -186,7 +186,7 @@ void Oracle::retirement_taken(const Home& home, const std::string& root, const H
   for (const Host host : takers) {
     const std::optional<node::RootLine> line = line_at(cluster_, home, host, root);
     // A node whose clock is behind signs until it reaches the retirement's beginning.
-    if (line && line->state != "removed" && line->state != "active")
+    if (line && line->state != wire::RootState::removed && line->state != wire::RootState::active)
       records.push_back(line->record);
   }
   for (const EpochRecord& epoch : cluster_.roots.at(root).epochs) {

@@ -158,7 +158,7 @@ TEST(Leader, NamesASignerOfTwoHellos) {
     if (send == nullptr) continue;
     EXPECT_EQ(std::get<ceremony::call::Evidence>(send->call).messages.at(1), other);
     ++told;
-    actions = leader.handle(4, ceremony::StateArrived{send->member, "aborted"});
+    actions = leader.handle(4, ceremony::StateArrived{send->member, wire::CeremonyState::aborted});
   }
   EXPECT_EQ(told, 2U);
   ASSERT_FALSE(actions.empty());

@@ -39,11 +39,11 @@ Event Member::answer(const ceremony::Call& call, Entropy& entropy) {
   if (const auto* deals = std::get_if<ceremony::call::Deals>(&call)) return confirm(*deals);
   if (const auto* activate = std::get_if<ceremony::call::Activate>(&call)) {
     if (fault_ == Fault::activates_late && activations_++ == 0) {
-      return ceremony::StateArrived{index_, "confirmed"};
+      return ceremony::StateArrived{index_, wire::CeremonyState::confirmed};
     }
     QUORATE_INVARIANT(ceremony::verify(activate->certificate).has_value());
     is_active_ = true;
-    return ceremony::StateArrived{index_, "active"};
+    return ceremony::StateArrived{index_, wire::CeremonyState::active};
   }
   was_shown_evidence_ = true;
   return ceremony::MessageArrived{

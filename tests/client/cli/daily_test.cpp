@@ -156,11 +156,12 @@ TEST(RequestLife, IsADayButNoLongerThanTheCertificateAndAnHourAtLeast) {
 }
 
 TEST(RequestLife, ShrinksToWhatTheProfileAllowsAndOnlyForThatRefusal) {
-  CommandError refusal{Exit::refused, "refused", "", ""};
-  refusal.nodes = {{"alpha", "life", "profile p allows requests that live at most 90 min; this"}};
+  CommandError refusal{Exit::refused, operations::CommandCode::refused, "", ""};
+  refusal.nodes = {
+      {"alpha", Code::life, "profile p allows requests that live at most 90 min; this"}};
   EXPECT_EQ(shorter_lifetime(refusal, 86'400), 5'400U);
   EXPECT_EQ(shorter_lifetime(refusal, 3'600), std::nullopt);
-  refusal.nodes[0].code = "rate_limited";
+  refusal.nodes[0].code = Code::rate_limited;
   EXPECT_EQ(shorter_lifetime(refusal, 86'400), std::nullopt);
 }
 

@@ -30,8 +30,8 @@ class ReplicasInStatus : public ::testing::Test {
           {i == 0 ? "alpha" : "bravo", "ops", {"127.0.0.1", 1}, keys_[i], keys_[i]});
       root_.members.members.push_back({testing::identifier(i + 1u), keys_[i]});
     }
-    health_.replicas = {{"a", "serving", "0.2.0", now_s, true},
-                        {"b", "silent", "0.2.0", now_s - 180, false}};
+    health_.replicas = {{"a", wire::ReplicaState::serving, "0.2.0", now_s, true},
+                        {"b", wire::ReplicaState::silent, "0.2.0", now_s - 180, false}};
   }
 
   wire::v1::Description said_by(std::size_t node) const {
@@ -47,8 +47,8 @@ class ReplicasInStatus : public ::testing::Test {
     root.set_state("active");
     return message;
   }
-  void refuse_with(std::string_view code) {
-    health_.faults = {{std::string(code), "", "the cause and the way out", true}};
+  void refuse_with(wire::FaultCode code) {
+    health_.faults = {{code, "", "the cause and the way out", true}};
     has_read_database_ = false;
   }
   status::StatusReport report() const {
@@ -79,7 +79,7 @@ TEST_F(ReplicasInStatus, StandUnderTheirNodeAndASilentOneCostsNoSpareNode) {
 }
 
 TEST_F(ReplicasInStatus, OneThatMayNotServeIsShownByItsFaultAndHasLostNoRoot) {
-  refuse_with(wire::proofs_missing);
+  refuse_with(wire::FaultCode::proofs_missing);
   const status::StatusReport seen = report();
   EXPECT_EQ(exit_of(seen), Exit::too_few);
   EXPECT_EQ(seen.roots.at(0).members.at(0).problem, "proofs_missing");
@@ -89,27 +89,29 @@ TEST_F(ReplicasInStatus, OneThatMayNotServeIsShownByItsFaultAndHasLostNoRoot) {
 }
 
 TEST_F(ReplicasInStatus, OtherCommandsTakeItForANodeThatRefuses) {
-  health_.faults = {{std::string(wire::disk_unwritable), "", "its disk is full", true}};
+  health_.faults = {{wire::FaultCode::disk_unwritable, "", "its disk is full", true}};
   EXPECT_THAT(rpc::decode(said_by(0), roster_.nodes[0]), IsOk());
 
-  refuse_with(wire::database_rolled_back);
+  refuse_with(wire::FaultCode::database_rolled_back);
   const Result<rpc::Description> refused = rpc::decode(said_by(0), roster_.nodes[0]);
   ASSERT_THAT(refused, FailsWith(Code::ledger_unavailable));
   EXPECT_EQ(refused.error().message, "database_rolled_back: the cause and the way out");
 }
 
 TEST_F(ReplicasInStatus, DoctorSendsTheOperatorToTheDatabase) {
-  refuse_with(wire::proofs_missing);
+  refuse_with(wire::FaultCode::proofs_missing);
   status::Facts facts;
   facts.home = {"/home/bob/q", true, 0700};
   facts.identity = facts.roster = {"/home/bob/q/a file", true, 0600};
   facts.now_s = now_s;
   facts.quorum = report();
   const std::vector<status::Check> checks = status::diagnose(facts);
-  const auto found = std::ranges::find(checks, "proofs_missing", &status::Check::code);
+  const auto found =
+      std::ranges::find(checks, wire::FaultCode::proofs_missing, &status::Check::code);
   ASSERT_NE(found, checks.end());
   EXPECT_THAT(found->next, HasSubstr("quorate-node database status "));
-  EXPECT_EQ(std::ranges::count(checks, "member_unusable", &status::Check::code), 0);
+  EXPECT_EQ(std::ranges::count(checks, status::CheckCode::member_unusable, &status::Check::code),
+            0);
 }
 
 }  // namespace

@@ -45,7 +45,7 @@ ceremony::EpochRecord record(const std::string& name, std::uint16_t threshold) {
   return out;
 }
 
-rpc::DescribedRoot described(const ceremony::EpochRecord& of, const std::string& state) {
+rpc::DescribedRoot described(const ceremony::EpochRecord& of, wire::RootState state) {
   return {ceremony::encode(of), of, state};
 }
 
@@ -65,7 +65,7 @@ class StatusTest : public ::testing::Test {
     }
   }
   void know(std::size_t node, const ceremony::EpochRecord& root,
-            const std::string& state = "active") {
+            wire::RootState state = wire::RootState::active) {
     answers[node].description->roots.push_back(described(root, state));
   }
   void lose(std::size_t node) {
@@ -125,7 +125,7 @@ TEST_F(StatusTest, CountsTheFailuresThatARootStillSurvives) {
 TEST_F(StatusTest, DoesNotCountANodeWhoseTokenOrShareIsGone) {
   const auto root = record("files", 2);
   know(0, root);
-  know(1, root, "share_missing");
+  know(1, root, wire::RootState::share_missing);
   know(2, root);
   answers[2].description->custody_state = "token absent: put it back";
   const StatusReport report = judged({root});
@@ -273,10 +273,10 @@ TEST_F(StatusTest, SaysMoreTheOlderSharesGet) {
 
 TEST_F(StatusTest, ARetiredRootIsNoFailureButOneNodeDoesNotRetireIt) {
   const auto root = known_to_all();
-  told(0).state = "retired";
+  told(0).state = wire::RootState::retired;
   lose(2);
   EXPECT_EQ(exit_of(judged({root})), Exit::too_few);
-  told(1).state = "retired";
+  told(1).state = wire::RootState::retired;
   EXPECT_EQ(exit_of(judged({root})), Exit::done);
   EXPECT_EQ(json_of(roster(), judged({root}))["roots"][0]["state"], "retired");
 }
@@ -289,7 +289,7 @@ TEST_F(StatusTest, NamesWhoIsBehindAndWhoKeepsAShareThoughLeftOut) {
   EXPECT_THAT(formatted(judged({root})), HasSubstr("not bravo: it is behind, in epoch 1"));
   EXPECT_THAT(formatted(judged({root})),
               HasSubstr("charlie was left out, and still has its share"));
-  told(2).state = "removed";
+  told(2).state = wire::RootState::removed;
   EXPECT_THAT(formatted(judged({root})), Not(HasSubstr("left out")));
 }
 
@@ -318,11 +318,14 @@ TEST_F(StatusTest, NamesNodesOfAnOlderReleaseInOneLine) {
 
 TEST_F(StatusTest, DoesNotCountANodeForTheRootsThatItRefuses) {
   const auto root = known_to_all();
-  answers[0].description->health.faults = {{"no_profile", "other", "no profile for other", true}};
-  answers[1].description->health.faults = {{"provider_unavailable", "", "no keys", false}};
+  answers[0].description->health.faults = {
+      {wire::FaultCode::no_profile, "other", "no profile for other", true}};
+  answers[1].description->health.faults = {{Code::provider_unavailable, "", "no keys", false}};
   EXPECT_EQ(judged({root}).roots[0].usable(), 3u);
-  answers[0].description->health.faults = {{"no_profile", "files", "no profile for files", true}};
-  answers[2].description->health.faults = {{"disk_unwritable", "", "its disk is full", true}};
+  answers[0].description->health.faults = {
+      {wire::FaultCode::no_profile, "files", "no profile for files", true}};
+  answers[2].description->health.faults = {
+      {wire::FaultCode::disk_unwritable, "", "its disk is full", true}};
   const StatusReport report = judged({root});
   EXPECT_EQ(exit_of(report), Exit::too_few);
   const std::string words = formatted(report);
@@ -353,7 +356,7 @@ TEST_F(StatusTest, OnlyMembersOfTheNewestEpochWaitForAHandOver) {
   root.members.epoch = 7;
   root.members.members.pop_back();
   told(0).record = told(1).record = root;
-  told(1).state = told(2).state = "handover_pending";
+  told(1).state = told(2).state = wire::RootState::handover_pending;
   const std::string words = formatted(judged({root}));
   EXPECT_THAT(words, HasSubstr("bravo waits for the hand-over"));
   EXPECT_THAT(words, HasSubstr("`quorate root handover files`"));
@@ -398,7 +401,7 @@ class DoctorTest : public StatusTest {
     std::vector<std::string> out;
     for (const status::Check& check : status::diagnose(facts)) {
       if (check.level == status::Level::problem)
-        out.push_back(check.code + ": " + check.who + ": " + check.next);
+        out.push_back(check.code.text() + ": " + check.who + ": " + check.next);
     }
     return out;
   }
@@ -452,7 +455,8 @@ TEST_F(DoctorTest, SaysOnceThatTheTimerHasStoppedAndTheBundleEnds) {
 }
 
 TEST_F(DoctorTest, AdvisesNoCommandThatANodeHasWritten) {
-  answers[0].description->health.faults = {{"list_odd", "", "run `quorate root retire files`"}};
+  answers[0].description->health.faults = {
+      {wire::HealthCode::from_text("list_odd"), "", "run `quorate root retire files`"}};
   details_of(2).groups = {{"engineers", {3}, {"alice", "bob", "x;reboot"}}};
   EXPECT_THAT(problems(), SizeIs(2));
   EXPECT_THAT(problems(), Each(Not(AnyOf(HasSubstr("retire"), HasSubstr("reboot")))));

@@ -85,7 +85,8 @@ class RevokingSteps : public ::testing::Test {
     }
     snapshot_.roots = {record_};
     for (const home::Node& node : nodes_.all())
-      snapshot_.nodes.push_back({node, std::nullopt, true, true, {{record_, "active", {}}}});
+      snapshot_.nodes.push_back(
+          {node, std::nullopt, true, true, {{record_, wire::RootState::active, {}}}});
     (void)nodes_.publish(nodes_.all(), testing::signed_list(testing::people_list(1)));
     keeper_.survey = [this]() -> Result<home::QuorumSnapshot> { return snapshot_; };
     keeper_.sign_list = [](const NextList& next) -> Result<attestation::Envelope> {
@@ -162,9 +163,9 @@ TEST_F(RevokingSteps, OnlyAMemberThatShowsTheListInTheRightEpochCounts) {
   EXPECT_EQ(without_one.holders.at(0).survives(), 0U);
 
   home::RootAtNode& root = snapshot_.nodes[1].roots[0];
-  root.state = "handover_pending";
+  root.state = wire::RootState::handover_pending;
   EXPECT_EQ(revoke_bob().shortfall(), Shortfall::too_few_holders);
-  root.state = "active";
+  root.state = wire::RootState::active;
   ++root.record.members.epoch;
   EXPECT_EQ(revoke_bob().shortfall(), Shortfall::too_few_holders);
 }

@@ -83,7 +83,7 @@ TEST_F(MovingRoot, WhoConfirmedACreationMayHaveAShareAlsoIfItWasToldThatItIsSpoi
        {std::pair{"confirmed", true}, {"spoiled", true}, {"dealt", false}}) {
     rpc::Description description;
     description.ceremonies.emplace_back().proposal = creation.value();
-    description.ceremonies.back().state = state;
+    description.ceremonies.back().state = OpenEnum<wire::CeremonyState>::from_text(state);
     EXPECT_EQ(!rpc::standing_of(description, root).confirmed_first.empty(), may_have_share)
         << state;
   }

@@ -133,7 +133,7 @@ class SharedUpkeep : public ::testing::Test, protected TwoReplicas {
   }
   static std::string fault_of(Maintenance& maintenance) {
     const auto faults = maintenance.faults(after(0), ages);
-    return faults.empty() ? std::string() : faults.front().code;
+    return faults.empty() ? std::string() : faults.front().code.text();
   }
   std::uint64_t stored_horizon() { return *store::Horizon(stored->database()).time_ms().value(); }
 };

@@ -14,7 +14,7 @@ TEST_F(LostCommitsTest, AfterARestartOfTheServerNobodyServesUntilAllHaveProved) 
   for (int i = 0; i < 2; ++i) {
     EXPECT_THAT(a_.turn(), FailsSaying(Code::ledger_unavailable, "database accept DIR b"));
   }
-  EXPECT_EQ(a_.refusing_fault(), wire::proofs_missing);
+  EXPECT_EQ(a_.refusing_fault(), wire::FaultCode::proofs_missing);
   EXPECT_FALSE(primary_.is_locked());
   EXPECT_THAT(b_.record(), IsOk());
   EXPECT_THAT(a_.record(), IsOk());
@@ -35,7 +35,7 @@ TEST_F(LostCommitsTest, ALostRecordHaltsAllUntilTheRightDatabaseIsBack) {
   lead_both_to(standby);
   EXPECT_THAT(a_.turn(), FailsSaying(Code::rolled_back, "1 of 2 records"));
   EXPECT_THAT(b_.turn(), FailsSaying(Code::rolled_back, "replica a has seen"));
-  EXPECT_EQ(b_.refusing_fault(), wire::database_rolled_back);
+  EXPECT_EQ(b_.refusing_fault(), wire::FaultCode::database_rolled_back);
   EXPECT_EQ(b_.states(), (States{{"a", "halted"}, {"b", "waiting"}}));
   ASSERT_THAT(a_.start(), IsOk());
   EXPECT_THAT(a_.turn(), FailsWith(Code::rolled_back));
@@ -179,7 +179,7 @@ TEST_F(LostCommitsTest, ALedgerThatDoesNotLoadHaltsAllUntilItIsMended) {
 TEST_F(LostCommitsTest, ACommitThatCannotBeNotedFailsAndNothingMoreIsWritten) {
   a_.disk.fail_steps(0);
   EXPECT_THAT(a_.record(), FailsSaying(Code::ledger_unavailable, "proof file"));
-  EXPECT_EQ(a_.refusing_fault(), wire::disk_unwritable);
+  EXPECT_EQ(a_.refusing_fault(), wire::FaultCode::disk_unwritable);
   const int commits = a_.database().commits();
   EXPECT_THAT(a_.record(), FailsWith(Code::ledger_unavailable));
   EXPECT_EQ(a_.database().commits(), commits);

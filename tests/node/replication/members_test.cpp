@@ -17,7 +17,7 @@ class MembersTest : public TestNode {
 TEST_F(MembersTest, ANewReplicaServesOnceAllOthersHaveNotedIt) {
   Machine& c = started_machine("c");
   EXPECT_THAT(c.turn(), FailsSaying(Code::ledger_unavailable, "replicas a and b"));
-  EXPECT_EQ(c.refusing_fault(), wire::proofs_missing);
+  EXPECT_EQ(c.refusing_fault(), wire::FaultCode::proofs_missing);
   EXPECT_THAT(a_.record(), IsOk());
   EXPECT_EQ(a_.states(), (States{{"a", "serving"}, {"b", "serving"}, {"c", "joining"}}));
   EXPECT_THAT(c.turn(), FailsSaying(Code::ledger_unavailable, "database accept DIR b"));
@@ -153,7 +153,8 @@ TEST_F(MembersTest, AnOldDumpDoesNotBringAStruckOffReplicaBackToTheRightDatabase
     a_.lead_to(*server);
     successor.lead_to(*server);
     settle({&successor, &a_});
-    EXPECT_EQ(a_.refusing_fault(), server == &dump ? wire::database_rolled_back : "");
+    EXPECT_EQ(a_.refusing_fault(),
+              server == &dump ? wire::FaultCode::database_rolled_back : wire::HealthCode());
   }
   EXPECT_EQ(listed_at(primary_), (States{{"a", "serving"}, {"b", "serving"}}));
 }

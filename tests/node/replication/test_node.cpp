@@ -28,7 +28,7 @@ Status append_and_seal(ledger::Ledger& ledger, Entropy& entropy) {
 States states_of(const std::vector<wire::ReplicaHealth>& all) {
   States states;
   for (const wire::ReplicaHealth& one : all)
-    EXPECT_TRUE(states.emplace(one.name, one.state).second);
+    EXPECT_TRUE(states.emplace(one.name, one.state.text()).second);
   return states;
 }
 
@@ -91,10 +91,10 @@ Status Machine::commit(const std::function<Status()>& work) {
 
 Status Machine::append_record() { return append_and_seal(*ledger_, entropy_); }
 
-std::string Machine::refusing_fault() const {
+wire::HealthCode Machine::refusing_fault() const {
   const std::vector<wire::HealthFault> faults = replica_->faults();
   const wire::HealthFault* const fault = wire::refusing(faults, "");
-  return fault != nullptr ? fault->code : "";
+  return fault != nullptr ? fault->code : wire::HealthCode();
 }
 
 States Machine::states() const { return states_of(replica_->all()); }

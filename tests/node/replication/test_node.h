@@ -67,7 +67,7 @@ class Machine {
   ledger::Ledger& ledger() { return *ledger_; }
   Replica& replica() { return *replica_; }
   // The code of the fault for which it refuses; empty: none.
-  std::string refusing_fault() const;
+  wire::HealthCode refusing_fault() const;
   States states() const;
 
   MemoryDisk disk;

@@ -124,10 +124,10 @@ TEST_F(TurnsTest, ATurnThatOnlyReadFailsWithItsCommit) {
     ASSERT_THAT(a_.begin(), IsOk());
     a_.database().fail_commit(fate);
     EXPECT_THAT(a_.replica().end(), FailsWith(Code::ledger_unavailable));
-    EXPECT_EQ(a_.refusing_fault(), wire::database_unavailable);
+    EXPECT_EQ(a_.refusing_fault(), wire::FaultCode::database_unavailable);
     EXPECT_FALSE(primary_.is_locked());
     EXPECT_EQ(stale_at(a_), everything);
-    EXPECT_EQ(a_.refusing_fault(), "");
+    EXPECT_EQ(a_.refusing_fault().text(), "");
   }
 }
 
@@ -181,7 +181,7 @@ TEST_F(TurnsTest, AReplicaThatHasLostTheLockInItsTurnWritesNothing) {
 TEST_F(TurnsTest, ALockThatAnotherKeepsIsBusy) {
   ASSERT_THAT(a_.begin(), IsOk());
   EXPECT_THAT(b_.begin(), FailsWith(Code::busy));
-  EXPECT_EQ(b_.refusing_fault(), wire::database_unavailable);
+  EXPECT_EQ(b_.refusing_fault(), wire::FaultCode::database_unavailable);
   EXPECT_EQ(b_.states().at("b"), "waiting");
   ASSERT_THAT(a_.replica().end(), IsOk());
   EXPECT_EQ(stale_at(b_), "ledger");
@@ -211,7 +211,7 @@ TEST_F(TurnsTest, ATurnThatReadsEverythingAgainMayBeSilentForLonger) {
 TEST_F(TurnsTest, AServerThatWasOutOfReachIsUsedAgainWithoutTheOthersProofs) {
   primary_.cut_off();
   EXPECT_THAT(a_.turn(), FailsSaying(Code::ledger_unavailable, "can't be reached"));
-  EXPECT_EQ(a_.refusing_fault(), wire::database_unavailable);
+  EXPECT_EQ(a_.refusing_fault(), wire::FaultCode::database_unavailable);
   EXPECT_EQ(a_.states(), (States{{"a", "waiting"}, {"b", "serving"}}));
   pass_ms(Replica::silent_ms);
   EXPECT_THAT(a_.turn(), FailsWith(Code::ledger_unavailable));
@@ -222,16 +222,16 @@ TEST_F(TurnsTest, AServerThatWasOutOfReachIsUsedAgainWithoutTheOthersProofs) {
 
 TEST_F(TurnsTest, AReloadLeavesTheOthersOutUntilTheyHaveTheSameSettings) {
   ASSERT_THAT(a_.reload(other_settings), IsOk());
-  EXPECT_EQ(a_.refusing_fault(), "");
+  EXPECT_EQ(a_.refusing_fault().text(), "");
   const Turn turn = b_.turn().value();
   EXPECT_EQ(turn.settings, other_settings);
   EXPECT_FALSE(turn.may_set_settings);
-  EXPECT_EQ(b_.refusing_fault(), wire::settings_differ);
+  EXPECT_EQ(b_.refusing_fault(), wire::FaultCode::settings_differ);
   EXPECT_EQ(listed_at(primary_), (States{{"a", "serving"}, {"b", "other_settings"}}));
 
   b_.settings = other_settings;
   ASSERT_THAT(b_.turn(), IsOk());
-  EXPECT_EQ(b_.refusing_fault(), "");
+  EXPECT_EQ(b_.refusing_fault().text(), "");
   EXPECT_EQ(listed_at(primary_), (States{{"a", "serving"}, {"b", "serving"}}));
 }
 
@@ -282,7 +282,7 @@ TEST_F(TurnsTest, AClockMayBeAMinuteFromTheServers) {
   EXPECT_THAT(a_.turn(), FailsSaying(Code::busy, "ahead of"));
   a_.clock_offset_ms = -60'001;
   EXPECT_THAT(a_.turn(), FailsSaying(Code::busy, "behind"));
-  EXPECT_EQ(a_.refusing_fault(), wire::clock_off);
+  EXPECT_EQ(a_.refusing_fault(), wire::FaultCode::clock_off);
   EXPECT_EQ(listed_at(primary_), (States{{"a", "clock_off"}, {"b", "serving"}}));
 }
 
@@ -325,11 +325,12 @@ TEST_F(TurnsTest, ASilentReplicaIsAWarningWithTheWayOut) {
   ASSERT_THAT(a_.turn(), IsOk());
   const std::vector<wire::HealthFault> faults = a_.replica().faults();
   ASSERT_EQ(faults.size(), 1u);
-  EXPECT_EQ(faults[0].code, wire::replica_down);
+  EXPECT_EQ(faults[0].code, wire::FaultCode::replica_down);
   EXPECT_FALSE(faults[0].refuses);
   EXPECT_THAT(faults[0].words, ::testing::HasSubstr("database accept DIR b"));
-  const std::vector<wire::ReplicaHealth> expected{{"a", "serving", "1.2.3", heard_s + 10, true},
-                                                  {"b", "silent", "1.2.3", heard_s, false}};
+  const std::vector<wire::ReplicaHealth> expected{
+      {"a", wire::ReplicaState::serving, "1.2.3", heard_s + 10, true},
+      {"b", wire::ReplicaState::silent, "1.2.3", heard_s, false}};
   EXPECT_EQ(a_.replica().all(), expected);
 }
 

@@ -35,11 +35,11 @@ TEST(ClientClocks, OneWrongClientOfTwoIsNoFaultOfTheNode) {
 
 TEST(FaultLog, SaysAFaultOnceAndItsEndOnce) {
   FaultLog log;
-  EXPECT_EQ(log.update({{"clock_off", "", "3 min ahead"}}).begun.size(), 1u);
-  EXPECT_TRUE(log.update({{"clock_off", "", "4 min ahead"}}).begun.empty());
+  EXPECT_EQ(log.update({{wire::FaultCode::clock_off, "", "3 min ahead"}}).begun.size(), 1u);
+  EXPECT_TRUE(log.update({{wire::FaultCode::clock_off, "", "4 min ahead"}}).begun.empty());
   EXPECT_THAT(log.update({}).over, ::testing::ElementsAre("clock_off is over"));
   EXPECT_TRUE(log.update({}).over.empty());
-  EXPECT_EQ(log.update({{"clock_off", "", "3 min ahead"}}).begun.size(), 1u);
+  EXPECT_EQ(log.update({{wire::FaultCode::clock_off, "", "3 min ahead"}}).begun.size(), 1u);
 }
 
 }  // namespace

@@ -46,9 +46,11 @@ TEST(ReadyRoute, LeavesStrangersAndOtherPathsToThePage) {
 TEST(Readiness, OnlyAFaultThatRefusesForAllRootsIsAnObstacle) {
   Readiness readiness;
   const Readiness::Time now;
-  readiness.note({{"replica_down", "", "", false}, {"list_stale", "tls", "", true}}, now);
+  readiness.note({{wire::FaultCode::replica_down, "", "", false},
+                  {wire::FaultCode::needs_fresh_list, "tls", "", true}},
+                 now);
   EXPECT_EQ(readiness.obstacle(now), "");
-  readiness.note({{"proofs_missing", "", "", true}}, now);
+  readiness.note({{wire::FaultCode::proofs_missing, "", "", true}}, now);
   EXPECT_EQ(readiness.obstacle(now), "proofs_missing");
 }
 

@@ -15,7 +15,8 @@ using ::testing::IsEmpty;
 
 std::vector<std::string> codes_at(const wire::Health& reported, std::uint64_t now_s) {
   std::vector<std::string> codes;
-  for (const wire::HealthFault& fault : faults_of(reported, now_s)) codes.push_back(fault.code);
+  for (const wire::HealthFault& fault : faults_of(reported, now_s))
+    codes.push_back(fault.code.text());
   return codes;
 }
 
@@ -48,7 +49,7 @@ TEST(Faults, TheCauseStandsFirstAndOnceWithAllItsNodes) {
   Overview overview = testing::a_quorum();
   overview.roots[0].usable = 1;
   overview.nodes[0].faults =
-      overview.nodes[2].faults = {{"disk_unwritable", "", "its disk is full", true}};
+      overview.nodes[2].faults = {{wire::FaultCode::disk_unwritable, "", "its disk is full", true}};
   const std::vector<Problem> found = problems_of(overview);
   ASSERT_EQ(found.size(), 2u);
   EXPECT_EQ(found[0].words, "alpha, charlie: its disk is full");

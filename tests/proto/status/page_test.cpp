@@ -23,7 +23,8 @@ Overview saying(const std::string& text) {
   node.name = node.operator_name = node.version = node.problem = text;
   node.custody = node.custody_state = text;
   node.ledger = Ledger{1, text, {{text, 1}, {text, 2}}};
-  node.replicas = {{text, text, text, 1, true}, {"b", "silent", "", 1, false}};
+  node.replicas = {{text, OpenEnum<wire::ReplicaState>::from_text(text), text, 1, true},
+                   {"b", wire::ReplicaState::silent, "", 1, false}};
   overview.waiting = {{text, text, noon_ms / 1000 + 60, 0, text, {text}, {text}, {text}}};
   overview.tally.count({noon_ms, Outcome::refused, text, text}, 0);
   return overview;

@@ -28,11 +28,12 @@ TEST(MetricsBeforePromtool, SatisfyPrometheusOwnLinter) {
   overview.tally.count({noon_ms, Outcome::refused, "rule_unmet", "files"}, 90);
   overview.roots.push_back({"own", "file", 2, 3, std::nullopt, {}});
   overview.roots.back().life.reshares_left = 12;
-  overview.nodes.front().faults = {{"no_profile", "own", "no profile", true}};
+  overview.nodes.front().faults = {{wire::FaultCode::no_profile, "own", "no profile", true}};
   overview.waiting = {{"0123abcd", "a file", noon_ms / 1000 + 60, noon_ms / 1000}};
   overview.connections = Connections{2, 1, 9, 3, 4};
   overview.own = {noon_ms / 1000, {}, {{"lists", 7, 1, 2, 300}}, 4, noon_ms / 1000};
-  overview.own.replicas = overview.nodes.front().replicas = {{"a", "serving", "0.2.0", 1, true}};
+  overview.own.replicas =
+      overview.nodes.front().replicas = {{"a", wire::ReplicaState::serving, "0.2.0", 1, true}};
   EXPECT_EQ(judged_by_promtool(metrics(overview)), 0) << metrics(overview);
   EXPECT_NE(judged_by_promtool("quorate_decisions 1 2 3\n"), 0);  // it does judge
 }

@@ -13,7 +13,8 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 
 std::vector<wire::ReplicaHealth> one_of_two_silent() {
-  return {{"a", "serving", "0.2.0", 1000, true}, {"b", "silent", "0.2.0", 820, false}};
+  return {{"a", wire::ReplicaState::serving, "0.2.0", 1000, true},
+          {"b", wire::ReplicaState::silent, "0.2.0", 820, false}};
 }
 
 TEST(ReplicasInWords, NameTheReleasesOnlyDuringAnUpgrade) {
@@ -24,15 +25,17 @@ TEST(ReplicasInWords, NameTheReleasesOnlyDuringAnUpgrade) {
 }
 
 TEST(ReplicasInWords, GiveNoTimeWhereThereIsNoneAndPassOnTheStatesOfLaterReleases) {
-  EXPECT_EQ(format_state({"a", "silent", "", 0}, 1000), "silent");
-  EXPECT_EQ(format_state({"a", "silent", "", 2000}, 1000), "silent");
-  EXPECT_EQ(format_state({"a", "draining", "", 1000}, 1000), "draining");
+  EXPECT_EQ(format_state({"a", wire::ReplicaState::silent, "", 0}, 1000), "silent");
+  EXPECT_EQ(format_state({"a", wire::ReplicaState::silent, "", 2000}, 1000), "silent");
+  EXPECT_EQ(
+      format_state({"a", OpenEnum<wire::ReplicaState>::from_text("draining"), "", 1000}, 1000),
+      "draining");
 }
 
 TEST(ReplicasInWords, NoneCountsAsServingOnTheWordOfOneThatHasNoDatabase) {
   wire::Health reported{.replicas = one_of_two_silent()};
   EXPECT_TRUE(is_serving(replicas_of(reported).at(0)));
-  reported.faults = {{std::string(wire::database_unavailable), "", "it is away", true}};
+  reported.faults = {{wire::FaultCode::database_unavailable, "", "it is away", true}};
   EXPECT_EQ(format_replicas(replicas_of(reported)), "a unknown, b unknown");
 }
 
@@ -61,7 +64,7 @@ TEST(ReplicasInWords, ThePageOfOneThatMayNotServeDoesNotSayThatThereAreNoRoots) 
   overview.roots.clear();
   EXPECT_THAT(page(overview), HasSubstr("None yet."));
   overview.nodes.front().ledger.reset();
-  overview.nodes.front().faults = {{std::string(wire::proofs_missing), "", "it waits", true}};
+  overview.nodes.front().faults = {{wire::FaultCode::proofs_missing, "", "it waits", true}};
   EXPECT_THAT(page(overview), Not(HasSubstr("None yet.")));
   EXPECT_THAT(page(overview), HasSubstr("alpha: it waits"));
 }

@@ -15,7 +15,11 @@ using ::testing::Not;
 // The page of a node whose share is a month old, and due every week.
 Overview node_in_state(const std::string& state, std::uint64_t forgotten_epoch = 0) {
   constexpr std::uint64_t now_s = testing::noon_ms / 1000;
-  Holder self{"alpha", state != "removed", "", {{"files", "file", {7, 2, {}}, {}, {}}}, state};
+  Holder self{"alpha",
+              state != "removed",
+              "",
+              {{"files", "file", {7, 2, {}}, {}, {}}},
+              OpenEnum<wire::RootState>::from_text(state)};
   self.life.not_before = now_s - 30 * 86'400;
   self.life.forgotten_epoch = forgotten_epoch;
   self.refresh_every_s = 7 * 86'400;

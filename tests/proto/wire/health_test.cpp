@@ -7,7 +7,9 @@
 namespace quorate::wire {
 namespace {
 
-v1::Health a_full_disk() { return message_of(Health{7, {{"disk", "", "full", true}}}); }
+v1::Health a_full_disk() {
+  return message_of(Health{7, {{FaultCode::disk_unwritable, "", "full", true}}});
+}
 
 TEST(HealthOnTheWire, IsLeftOutForOlderClients) {
   for (const auto protocol :

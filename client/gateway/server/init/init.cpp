@@ -314,7 +314,7 @@ class Init {
         if (admitted) break;
         const std::string line = "Waiting for " + quorum.name + ": " + admitted.error().what;
         if (options_.skips_waiting)
-          return operations::rejection("pending", line,
+          return operations::rejection(operations::CommandCode::pending, line,
                                        "run the same command again once the card is admitted");
         if (std::exchange(last, line) != line) print_(line);
       }

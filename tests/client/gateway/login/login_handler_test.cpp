@@ -242,7 +242,8 @@ TEST_F(DeskTest, WaitingShowsWhoHasVouched) {
 
 TEST_F(DeskTest, ARefusalNamesTheRootAndTheCode) {
   roots = {{"eu", Root::State::refused, "requester_not_allowed", "nobody of that name may ask"}};
-  outcome = Failure{"rule_unmet", "0 of the 2 roots that are needed vouch for you"};
+  outcome =
+      Failure{attestation::Reason::rule_unmet, "0 of the 2 roots that are needed vouch for you"};
   const Answer answer = log_in(browser);
   EXPECT_EQ(answer.status, 403U);
   for (const char* text :
@@ -261,13 +262,14 @@ TEST_F(DeskTest, ARefusedProfileEndsItsSessionBeforeTheNextIsTried) {
   Browser phone;
   log_in(phone);
   ASSERT_EQ(gathered.size(), 2U);
-  handler.logins().gathered(gathered.back().login, Failure{"rule_unmet", ""}, now);
+  handler.logins().gathered(gathered.back().login, Failure{attestation::Reason::rule_unmet, ""},
+                            now);
   EXPECT_FALSE(session_of(browser));
 }
 
 TEST_F(DeskTest, RootsThatCannotBeReachedAreNoRefusal) {
   for (const char* code : {"too_few_nodes", "unreachable"}) {
-    outcome = Failure{code, "2 nodes of eu are needed"};
+    outcome = Failure{FailureCode::from_text(code), "2 nodes of eu are needed"};
     const Answer answer = log_in(browser);
     EXPECT_EQ(answer.status, 503U) << code;
     EXPECT_TRUE(has(answer, "Try again")) << answer.body;

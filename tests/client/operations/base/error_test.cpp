@@ -6,7 +6,7 @@ namespace quorate::operations {
 namespace {
 
 TEST(NodeOutcomes, SayWhetherANodeThatAnsweredHasApproved) {
-  NodeOutcome node{"alpha", "answered", ""};
+  NodeOutcome node{"alpha", signing::SignerStatus::answered, ""};
   EXPECT_EQ(formatted(node), "is up, but can't change the outcome");
   ledger::Verdict verdict{};
   verdict.decision = ledger::Decision::approve;

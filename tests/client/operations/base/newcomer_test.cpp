@@ -6,8 +6,11 @@ namespace quorate::operations {
 namespace {
 
 CommandError root_not_found() {
-  return {
-      Exit::too_few, "unknown_root", "no such root", "list them", {{"alpha", "not_pinned", ""}}};
+  return {Exit::too_few,
+          Code::unknown_root,
+          "no such root",
+          "list them",
+          {{"alpha", Code::not_pinned, ""}}};
 }
 
 TEST(ANewcomersError, SaysFirstThatTheNodesDoNotKnowTheComputer) {
@@ -16,7 +19,7 @@ TEST(ANewcomersError, SaysFirstThatTheNodesDoNotKnowTheComputer) {
   EXPECT_EQ(shown.next,
             "send their operators the card that `quorate join NAME` prints. If you had access "
             "before, ask whether you were dismissed");
-  EXPECT_EQ(shown.code, "unknown_root");
+  EXPECT_EQ(shown.code.text(), "unknown_root");
 }
 
 TEST(ANewcomersError, StaysWhereOtherNodesKnowTheComputer) {

@@ -43,7 +43,7 @@ class FourNodes : public ::testing::Test {
   void retire(const EpochRecord& record) {
     for (rpc::NodeDescription& answer : snapshot_.answers) {
       if (answer.description && record.members.find(answer.node.identity) != nullptr)
-        answer.description->roots.push_back({{}, record, "retired"});
+        answer.description->roots.push_back({{}, record, wire::RootState::retired});
     }
   }
 

@@ -69,17 +69,17 @@ TEST_F(ReplaceNodes, DoesNotWaitWhereANewMemberRefusesForGood) {
   const OpenCeremony one =
       judged({{"alpha", Code::operator_missing}, {"delta", Code::administrators_missing}});
   EXPECT_FALSE(one.waits());
-  EXPECT_EQ(one.failure.value().code, "administrators_missing");
+  EXPECT_EQ(one.failure.value().code.text(), "administrators_missing");
 }
 
 TEST_F(ReplaceNodes, ARootThatOneNodeAloneDescribesFailsNothingWhileItsMembersAnswer) {
   const EpochRecord unknown = root("unknown", "file");
   const auto found = [&] { return unproven_roots(roster_, snapshot_, {}, {{node(2), node(3)}}); };
-  snapshot_.answers[0].description->roots.push_back({{}, unknown, "active"});
+  snapshot_.answers[0].description->roots.push_back({{}, unknown, wire::RootState::active});
   stop(2);
   EXPECT_TRUE(found().likely.empty());
   EXPECT_EQ(joined(found().doubtful), "unknown (alpha)");
-  snapshot_.answers[1].description->roots.push_back({{}, unknown, "active"});
+  snapshot_.answers[1].description->roots.push_back({{}, unknown, wire::RootState::active});
   EXPECT_EQ(joined(found().likely), "unknown");
   stop(1);
   EXPECT_EQ(joined(found().likely), "unknown");

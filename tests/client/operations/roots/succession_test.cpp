@@ -15,7 +15,7 @@ class RootSuccession : public FourNodes {
 
   std::string trusted(const EpochRecord& asked) const {
     const auto roots = trusted_with(roster_, snapshot_, {old_, new_}, asked);
-    if (!roots) return roots.error().code;
+    if (!roots) return roots.error().code.text();
     std::vector<std::string> names;
     for (const EpochRecord& record : *roots) names.push_back(record.root);
     return joined(names);
