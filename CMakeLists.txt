@@ -3,7 +3,7 @@ cmake_minimum_required(VERSION 3.25)
 # Without a preset this builds the release: the programs alone, optimised and hardened.
 set(CMAKE_BUILD_TYPE Release CACHE STRING "Release, Debug, RelWithDebInfo or None")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG" CACHE STRING "What the release is compiled with")
-project(quorate VERSION 0.4.0 LANGUAGES CXX)
+project(quorate VERSION 0.5.0 LANGUAGES CXX)
 
 option(QUORATE_TESTS "Build the tests and the benchmark" OFF)
 option(QUORATE_WERROR "Stop at a compiler's warning" OFF)

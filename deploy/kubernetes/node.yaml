@@ -22,7 +22,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       initContainers:
         - name: init
-          image: &image registry.corp.example/quorate:0.4.0  # CHANGE
+          image: &image registry.corp.example/quorate:0.5.0  # CHANGE
           command:
             - quorate-node
             - init
