@@ -37,6 +37,9 @@ module=$(echo /usr/lib/*/opensc-pkcs11.so)
 quorate-node init card --name card --quorum acme --operator ops --listen 127.0.0.1:7201 --custody pkcs11 --pin-file $PWD/pin \\
   --uri "pkcs11:token=card;serial=1?module-path=$module" >output 2>&1 || cat output
 grep -q 'no token' output"""
+# ldd can't see libpq, which a node loads on demand. Only a loaded libpq can refuse this URL, and nothing connects.
+LIBPQ = """quorate-node init mover --name mover --quorum acme --operator ops --listen 127.0.0.1:7201 --custody file >/dev/null
+quorate-node database move mover --to 'postgresql://?nonsense=1' 2>&1 | grep 'nonsense., which libpq does not know'"""
 
 
 def try_private_ca(debian: Debian) -> None:
@@ -74,6 +77,7 @@ def try_packages(debian: Debian) -> None:
                "quorate-renew.timer quorate-krl.timer quorate-refresh.timer quorate-ssh-host.timer; do "
                '[ "$(systemctl is-enabled $unit)" = disabled ]; done')
     debian.run(lines_to_try(), user="alice")
+    debian.run(LIBPQ, user="alice")
     try_private_ca(debian)
     try_acme(debian)
     debian.run("runuser -u quorate-node -- quorate-node init /var/lib/quorate/alpha --name alpha --quorum acme "
@@ -110,6 +114,7 @@ class BareSystems(unittest.TestCase):
         print(f"systems_test.py: {time.monotonic() - began:.1f} s from unpacking to a login", flush=True)
         debian.run(f"{install} libpcsclite1 opensc-pkcs11 softhsm2")
         debian.run(path + OPENSC, user="alice")
+        debian.run(path + LIBPQ, user="alice")
         debian.run(path + lines_to_try(), user="alice")
 
         debian.run(f"{install} rpm systemd; rm -r /home/alice/*; rpm --install --nodeps /root/*.rpm; rpm --verify --nodeps quorate")
@@ -156,7 +161,7 @@ class Archive(unittest.TestCase):
             if grep ' /usr/lib/.*\\.so' /proc/$(cat q/nodes/alpha/pid)/maps; then exit 1; fi
             ssh-keygen -q -t ed25519 -N '' -f alice && quorate ssh-cert alice.pub && ssh-keygen -L -f alice-cert.pub
             libexec/quorate/quorate-read-key alice '' 2>&1 >/dev/null | grep 'root import'  # it has loaded"""
-        subprocess.run(["sh", "-ec", script], cwd=self.root, check=True,
+        subprocess.run(["sh", "-ec", f"{script}\n{LIBPQ}"], cwd=self.root, check=True,
                        env={"PATH": f"{self.root}/bin:/usr/bin", "LD_BIND_NOW": "1", "QUORATE_HOME": "q/client"})
 
 
