@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "client/acme/engine.h"
+#include "platform/text/read_json.h"
 #include "proto/oidc/jws.h"
 
 namespace quorate::front_end {
@@ -45,8 +46,8 @@ std::string Engine::account_url(const Id& account) const {
 
 http::Answer Engine::account_answer(unsigned status, const Account& account, Json body) const {
   body["status"] = account.is_deactivated ? "deactivated" : "valid";
-  body["contact"] = stored_json(account.contacts);
-  body["key"] = stored_json(account.jwk);
+  body["contact"] = json_or_null(account.contacts);
+  body["key"] = json_or_null(account.jwk);
   body["orders"] = account_url(account.id) + "/orders";
   http::Answer answer = json_answer(status, body);
   answer.headers.emplace_back("Location", account_url(account.id));

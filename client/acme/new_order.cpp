@@ -2,6 +2,7 @@
 
 #include "client/acme/engine.h"
 #include "platform/text/calendar.h"
+#include "platform/text/read_json.h"
 #include "platform/text/strings.h"
 
 namespace quorate::front_end {
@@ -316,7 +317,7 @@ OrProblem<http::Answer> Engine::open_order(Opening& opening) {
   row.views = views_of_stamps(opening);
   row.ends_s = acme::end_of(order.terms);
   if (order.terms.valid_before < opening.wanted_end_s) {
-    Json echo = stored_json(row.echo);
+    Json echo = json_or_null(row.echo);
     echo["notAfter"] = text::rfc3339(order.terms.valid_before - 1);
     row.echo = echo.dump();
     log(Log::Level::warning, "a certificate is shortened, since the chain of " + order.terms.root +

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "platform/text/calendar.h"
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 
 namespace quorate::front_end {
 namespace {
@@ -37,7 +37,7 @@ ObjectStatus challenge_status(const AuthorizationRow& row, acme::Method method) 
 
 // Clients look for the text that they sent, with its capitals.
 std::string spelt_as_sent(const OrderRow& order, const x509::Name& name) {
-  for (const Json& sent : stored_json(order.identifiers)) {
+  for (const Json& sent : json_or_null(order.identifiers)) {
     std::string value = sent.value("value", "");
     if (acme::name_of_identifier(sent.value("type", ""), value) == name) return value;
   }
@@ -127,29 +127,24 @@ http::Answer json_answer(unsigned status, const Json& body) {
   return {status, "application/json", body.dump(-1, ' ', false, Json::error_handler_t::replace)};
 }
 
-Json stored_json(const std::string& text) {
-  Json value = Json::parse(unless_too_deep(text), nullptr, false);
-  return value.is_discarded() ? Json() : value;
-}
-
 std::string Documents::authorization_url(const StoredOrder& order, std::size_t index) const {
   return url + "/authz/" + acme::id_text(order.row.id) + "/" + std::to_string(index);
 }
 
 http::Answer Documents::order(const StoredOrder& order) const {
   const std::string id = acme::id_text(order.row.id);
-  Json body = stored_json(order.row.echo);
+  Json body = json_or_null(order.row.echo);
   body["status"] = front_end::name(order.status(now_s));
   body["expires"] = text::rfc3339(order.row.ends_s);
   body["profile"] = order.row.profile;
-  body["identifiers"] = stored_json(order.row.identifiers);
+  body["identifiers"] = json_or_null(order.row.identifiers);
   body["finalize"] = url + "/finalize/" + id;
   Json authorizations;
   for (std::size_t index = 0; index < order.authorizations.size(); ++index) {
     authorizations.push_back(authorization_url(order, index));
   }
   if (order.row.state == State::valid) body["certificate"] = url + "/cert/" + id;
-  if (order.row.state == State::invalid) body["error"] = stored_json(order.row.problem);
+  if (order.row.state == State::invalid) body["error"] = json_or_null(order.row.problem);
   http::Answer answer = answer_to_poll(body);
   // acme.sh expects no other list after this one.
   answer.body.insert(answer.body.size() - 1, R"(,"authorizations":)" + authorizations.dump());
@@ -173,7 +168,7 @@ Json Documents::challenge_object(const StoredOrder& order, std::size_t index,
   body["token"] = acme::token(order.row.id, index);
   if (status == ObjectStatus::valid) body["validated"] = text::rfc3339(row.validated_s);
   if (status == ObjectStatus::invalid && !row.problem.empty())
-    body["error"] = stored_json(row.problem);
+    body["error"] = json_or_null(row.problem);
   return body;
 }
 

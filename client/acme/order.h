@@ -60,7 +60,5 @@ struct Documents {
 };
 
 http::Answer json_answer(unsigned status, const Json& body);
-// Of what we stored ourselves.
-Json stored_json(const std::string& text);
 
 }  // namespace quorate::front_end

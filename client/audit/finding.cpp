@@ -6,7 +6,7 @@
 #include "client/home/files.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 #include "proto/encoding/labelled.h"
 #include "proto/encoding/layout.h"
 
@@ -65,7 +65,7 @@ Result<std::optional<Explanation>> Explanations::find(const Finding& finding) co
   const std::filesystem::path file = folder_ / to_hex(digest_of(finding));
   if (!can_be_explained(finding.kind) || !home::is_there(file)) return std::optional<Explanation>();
   QUORATE_TRY(const std::string text, home::read_file(file, file_limit));
-  nlohmann::json json = nlohmann::json::parse(unless_too_deep(text), nullptr, false);
+  nlohmann::json json = json_or_null(text);
   if (!json.is_object() || !json["who"].is_string() || !json["time"].is_number_unsigned() ||
       !json["reason"].is_string()) {
     return fail(Code::malformed,

@@ -5,7 +5,7 @@
 #include <system_error>
 
 #include "crypto/base/hex.h"
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 #include "platform/text/strings.h"
 #include "proto/encoding/sha256.h"
 #include "proto/ledger/receipt.h"
@@ -357,7 +357,7 @@ Result<std::vector<Finding>> LedgerCopy::contradictions() const {
     const Path path = file("contradiction." + std::to_string(number));
     if (!is_there(path)) return found;
     QUORATE_TRY(const std::string text, home::read_file(path, contradiction_limit));
-    const json object = json::parse(unless_too_deep(text), nullptr, false);
+    const json object = json_or_null(text);
     Finding finding{Kind::rewritten, {node_}, path.string() + " can't be read", {}, {}};
     if (object.is_object()) {
       finding.what = text_of(object, "what");

@@ -16,7 +16,6 @@
 #include "client/operations/signing/pending_request.h"
 #include "crypto/base/hex.h"
 #include "platform/containers/external_sort.h"
-#include "platform/text/json_depth.h"
 #include "proto/statement/release.h"
 #include "proto/statement/statement.h"
 
@@ -149,7 +148,7 @@ CommandResult<Exit> show_records(const RecordFilter& filter, const Common& commo
   out.begin_list("records");
   QUORATE_CHECK(lines.each([&](const std::string& line) {
     out.words(line);
-    if (out.is_json()) out.item(Json::parse(unless_too_deep(line), nullptr, false));
+    if (out.is_json()) out.item(Json::parse(line, nullptr, false));
   }));
   out.finish();
   return Exit::done;

@@ -11,7 +11,7 @@
 #include "client/operations/roots/trust_file.h"
 #include "crypto/base/printable.h"
 #include "platform/text/calendar.h"
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::cli {
@@ -21,12 +21,12 @@ namespace {
 constexpr std::uint64_t deadline_margin_s = 3;
 
 // Empty if the call has no such string.
-std::string call_field(const Json& call, const char* pointer) {
-  const Json::json_pointer path(pointer);
+std::string call_field(const nlohmann::json& call, const char* pointer) {
+  const nlohmann::json::json_pointer path(pointer);
   return call.contains(path) && call.at(path).is_string() ? call.at(path).get<std::string>() : "";
 }
 
-std::uint64_t call_deadline_s(const Json& call) {
+std::uint64_t call_deadline_s(const nlohmann::json& call) {
   std::uint64_t deadline_s = UINT64_MAX;
   for (const char* pointer :
        {"/initOptions/ctxDeadline", "/signMessage/signOptions/rpcOptions/ctxDeadline"})
@@ -38,7 +38,7 @@ std::uint64_t call_deadline_s(const Json& call) {
 CommandResult<Json> answer_cosign(const std::vector<std::string>& arguments,
                                   const Console& console) {
   const bool is_v1 = arguments.size() == 2 && arguments[0] == "v1";
-  const Json call = is_v1 ? Json::parse(unless_too_deep(arguments[1]), nullptr, false) : Json();
+  const nlohmann::json call = is_v1 ? json_or_null(arguments[1]) : nlohmann::json();
   if (!call.is_object())
     return usage("this is a plugin for cosign, and speaks version v1 of its protocol",
                  "see " + manual_page("docs/use/container-images.md"));

@@ -10,7 +10,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 #include "platform/text/strings.h"
 #include "proto/attestation/verify.h"
 #include "proto/ssh/ssh_certificate.h"
@@ -27,7 +27,7 @@ namespace {
 // `UINT64_MAX` if the text is missing or has no such limit.
 std::uint64_t max_validity_in(const Bytes* text) {
   if (text == nullptr) return UINT64_MAX;
-  const auto profile = nlohmann::json::parse(unless_too_deep(text_of(*text)), nullptr, false);
+  const auto profile = json_or_null(text_of(*text));
   const nlohmann::json::json_pointer path(profile.contains("x509") ? "/x509/max_validity"
                                                                    : "/ssh/max_validity");
   const bool has_limit =

@@ -8,7 +8,7 @@
 
 #include "client/revocation/revocable_x509.h"
 #include "crypto/base/base64url.h"
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 #include "proto/acme/revocation.h"
 #include "proto/statement/root_id.h"
 
@@ -69,7 +69,7 @@ bool is_within_gap(const AdmissionOptions& options) {
 
 Result<std::vector<Bytes>> decode_waiting(std::string_view answer) {
   if (answer.size() > waiting_answer_limit) return fail(Code::too_large, "it has more than 1 MiB");
-  const auto list = nlohmann::json::parse(unless_too_deep(answer), nullptr, false);
+  const auto list = json_or_null(answer);
   if (!list.is_array()) return fail(Code::malformed, "it is not a JSON list");
   if (list.size() > max_waiting_requests) {
     return fail(Code::too_large,

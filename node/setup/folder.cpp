@@ -18,7 +18,7 @@
 #include "platform/os/durable.h"
 #include "platform/os/open_file.h"
 #include "platform/os/process_info.h"
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 #include "platform/text/settings.h"
 #include "platform/text/strings.h"
 #include "proto/encoding/labelled.h"
@@ -400,7 +400,7 @@ std::string format(const ReloadReport& report) {
 }
 
 Result<ReloadReport> parse_reload_report(std::string_view text) {
-  const json in = json::parse(unless_too_deep(text), nullptr, false);
+  const json in = json_or_null(text);
   const auto malformed = [] { return fail(Code::malformed, "not a node's report of a reload"); };
   if (!in.is_object()) return malformed();
   const auto field = [&](const char* key) { return in.value(key, json()); };

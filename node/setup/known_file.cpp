@@ -4,7 +4,7 @@
 
 #include "node/setup/folder.h"
 #include "platform/os/open_file.h"
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 
 namespace quorate::setup {
 
@@ -23,7 +23,7 @@ Known read_known(const std::filesystem::path& directory) {
   constexpr std::size_t max_size = std::size_t{64} << 20;
   const std::string text = read_path(directory / known_file, max_size, Pipes::refused).value_or("");
   try {
-    const auto in = nlohmann::json::parse(unless_too_deep(text));
+    const auto in = json_or_null(text);
     Known known;
     in.at("roots").get_to(known.roots);
     in.at("revoked").get_to(known.revoked);

@@ -6,10 +6,9 @@
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
-#include <set>
-#include <vector>
 
 #include "crypto/base/base64url.h"
+#include "platform/text/read_json.h"
 #include "proto/ssh/openssl_errors.h"
 
 namespace quorate::jose {
@@ -59,57 +58,6 @@ constexpr std::array<Named, 10> names = {{{Algorithm::rs256, "RS256"},
                                           {Algorithm::es384, "ES384"},
                                           {Algorithm::es512, "ES512"},
                                           {Algorithm::eddsa, "EdDSA"}}};
-
-// Runs over the text before anything is built from it.
-class Rules final : public json::json_sax_t {
- public:
-  bool null() override { return count(); }
-  bool boolean(bool /*value*/) override { return count(); }
-  bool number_integer(json::number_integer_t /*value*/) override { return count(); }
-  bool number_unsigned(json::number_unsigned_t /*value*/) override { return count(); }
-  bool number_float(json::number_float_t /*value*/, const std::string& /*text*/) override {
-    return count();
-  }
-  bool string(std::string& value) override { return count() && is_text(value); }
-  bool binary(json::binary_t& /*value*/) override { return refuse("has binary data"); }
-  bool start_object(std::size_t /*size*/) override { return enter(); }
-  bool key(std::string& name) override {
-    if (!members_.back().insert(name).second) return refuse("has a member twice");
-    return is_text(name);
-  }
-  bool end_object() override { return leave(); }
-  bool start_array(std::size_t /*size*/) override { return enter(); }
-  bool end_array() override { return leave(); }
-  bool parse_error(std::size_t position, const std::string& /*token*/,
-                   const json::exception& /*error*/) override {
-    return refuse("is not JSON at byte " + std::to_string(position));
-  }
-
-  const std::string& complaint() const { return complaint_; }
-
- private:
-  bool enter() {
-    members_.emplace_back();
-    return members_.size() <= json_depth_limit ? count() : refuse("is nested too deeply");
-  }
-  bool leave() {
-    members_.pop_back();
-    return true;
-  }
-  bool count() { return ++values_ <= json_value_limit || refuse("has too many values"); }
-  // C libraries end a text there.
-  bool is_text(const std::string& text) {
-    return text.find('\0') == std::string::npos || refuse("has a NUL in a text");
-  }
-  bool refuse(const std::string& problem) {
-    complaint_ = problem;
-    return false;
-  }
-
-  std::vector<std::set<std::string>> members_;  // of what is open
-  std::size_t values_ = 0;
-  std::string complaint_ = "is not JSON";
-};
 
 Unexpected<Error> wrong(std::string_view subject, const std::string& complaint) {
   return fail(Code::malformed, std::string(subject) + " " + complaint);
@@ -196,16 +144,15 @@ std::optional<Algorithm> algorithm_of(std::string_view name) {
 }
 
 Result<json> parse_object(std::string_view text, std::string_view subject) {
-  // Here too ends what begins with a byte order mark, which the library would pass over.
+  // This also refuses a byte order mark, which `read_json()` would skip.
   if (text.find_first_not_of(" \t\r\n") != text.find('{') || text.empty()) {
     return wrong(subject, "is not a JSON object");
   }
-  // The library would stop reading there.
-  if (text.find('\0') != text.npos) return wrong(subject, "has a NUL");
-  Rules rules;
-  if (!json::sax_parse(text.begin(), text.end(), &rules)) return wrong(subject, rules.complaint());
-  json value = json::parse(text.begin(), text.end(), nullptr, false);
-  if (!value.is_object()) return wrong(subject, "is not a JSON object");
+  // A NUL in a string is refused because C libraries would end the string there.
+  Result<json> value = read_json(
+      text, subject,
+      {.max_depth = json_depth_limit, .max_values = json_value_limit, .allows_nul = false});
+  if (!value) return fail(Code::malformed, value.error().message);
   return value;
 }
 

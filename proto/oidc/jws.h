@@ -58,9 +58,8 @@ enum class Algorithm { rs256, rs384, rs512, ps256, ps384, ps512, es256, es384, e
 std::string_view name(Algorithm algorithm);
 std::optional<Algorithm> algorithm_of(std::string_view name);
 
-// JSON as keys and signed messages carry it, read so that no two readers could see two things in
-// it:
-// an object, UTF-8, every member once at any depth, nothing before or after.
+// The JSON in keys and signed messages is read strictly, so that two readers can't disagree about
+// it. It must be one object in UTF-8, with nothing before or after it and no member twice.
 
 inline constexpr std::size_t json_depth_limit = 8;     // objects and arrays within each other
 inline constexpr std::size_t json_value_limit = 4096;  // members and elements, all together

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 #include "proto/requester/recorded_people.h"
 
 namespace quorate::requester {
@@ -47,7 +47,7 @@ std::vector<StoredPart> read_parts(std::span<const std::string> texts) {
   std::uint64_t revisions = 0;
   std::uint64_t last_sum = 0;
   for (const std::string& text : texts) {
-    json body = json::parse(unless_too_deep(text), nullptr, false);
+    json body = json_or_null(text);
     std::vector<std::uint64_t> numbers;
     for (const char* key : {"part", "revision", "sum"}) {
       if (!body.contains(key) || !body[key].is_number_unsigned()) return {};
@@ -128,7 +128,7 @@ PeopleChange plan_change(const std::string& whole, std::span<const std::string> 
   if (whole.size() <= size) return {{whole}, {0}};
   std::vector<StoredPart> stored = read_parts(in_force);
   std::vector<json> bodies;
-  Entries entries = take_entries(bodies.emplace_back(json::parse(unless_too_deep(whole))));
+  Entries entries = take_entries(bodies.emplace_back(json_or_null(whole)));
   for (std::size_t i = 1; i < stored.size(); ++i)
     bodies.push_back(updated_part(stored[i].body, entries, 2 * size));
   place_entries(std::move(entries), bodies, size);
@@ -165,7 +165,7 @@ std::optional<std::vector<std::string>> plan_addition(const std::string& added,
                                                       const std::string& newest, std::size_t count,
                                                       std::span<const std::string> replaced,
                                                       std::size_t size) {
-  const json last = json::parse(unless_too_deep(newest), nullptr, false);
+  const json last = json_or_null(newest);
   if (!last.contains("sum") || !last["sum"].is_number_unsigned()) return std::nullopt;
   RecordedPeople former;
   RecordedPeople newcomers;
@@ -178,7 +178,7 @@ std::optional<std::vector<std::string>> plan_addition(const std::string& added,
   }
 
   std::vector<json> bodies;
-  Entries entries = take_entries(bodies.emplace_back(json::parse(unless_too_deep(added))));
+  Entries entries = take_entries(bodies.emplace_back(json_or_null(added)));
   std::erase_if(entries, [](const auto& entry) { return entry.first.first != "persons"; });
   place_entries(std::move(entries), bodies, size);
   const std::uint64_t sum = last["sum"];

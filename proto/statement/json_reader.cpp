@@ -12,11 +12,9 @@ using simdjson::dom::element;
 
 namespace {
 
-using simdjson::dom::element;
-
 Unexpected<Error> too_deep() { return fail(Code::too_large, "the JSON is nested too deeply"); }
 
-// What the library does not mind: a member twice, and something empty on one level too many.
+// simdjson accepts a repeated member, and an empty container one level beyond its depth limit.
 Status check(const element& value, std::size_t levels_left) {
   if (simdjson::dom::array list; !value.get(list)) {
     if (levels_left == 0) return too_deep();
@@ -42,7 +40,8 @@ Status check(const element& value, std::size_t levels_left) {
 
 Result<element> parse_json(simdjson::dom::parser& parser, std::string_view text,
                            std::size_t max_depth) {
-  if (text.empty()) return fail(Code::malformed, "there is no JSON");  // perhaps a null pointer
+  if (text.empty())
+    return fail(Code::malformed, "the JSON text is empty");  // perhaps a null pointer
   // Only newer versions of simdjson skip the mark, and all nodes must judge a text alike.
   if (text::without_bom(text).size() != text.size())
     return fail(Code::malformed, "the JSON begins with a byte-order mark");

@@ -1,10 +1,13 @@
-// JSON from strangers, read by simdjson.
+// Reads the JSON of signed payloads and envelopes. Nodes, clients and gateways must all see the
+// same value in it, so a text must be UTF-8, with no member twice and nothing before or after it.
 //
 //   simdjson::dom::parser parser;
 //   QUORATE_TRY(const simdjson::dom::element value, parse_json(parser, text));
 //
-// No two readers could see two things in what it accepts: UTF-8 only, no member twice, nothing
-// before or after.
+// All other JSON goes through platform/text/read_json.h. This second library stays because a
+// gateway parses an envelope for each decision, and `read_json()` would slow that noticeably:
+// see `script/bench --benchmark_filter=attestation`. tests/fuzz/json_fuzz.cpp checks that the two
+// readers accept the same texts.
 
 #pragma once
 

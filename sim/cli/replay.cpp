@@ -9,7 +9,7 @@
 
 #include "client/home/files.h"
 #include "platform/os/open_file.h"
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 #include "platform/text/settings.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/format.h"
@@ -97,9 +97,10 @@ struct ReplayCommand {
     const auto lines = [&trouble](std::istream& from, const std::string& name) -> Lines {
       return [&trouble, &from, name]() -> std::optional<std::string> {
         Result<std::optional<std::string>> next = read_line(from, name, longest_trace_line);
-        if (next && *next && unless_too_deep(**next).size() < (*next)->size()) {
-          next = fail(Code::too_large, name + " is nested more than " +
-                                           std::to_string(max_json_levels) + " levels deep");
+        if (next && *next) {
+          // Lines that are not JSON are skipped later, but an event that is too deep must not be.
+          const Result<nlohmann::json> event = read_json(**next, name);
+          if (!event && event.error().code == Code::too_large) next = Unexpected(event.error());
         }
         if (next) return *std::move(next);
         trouble = next.error();

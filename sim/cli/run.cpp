@@ -15,7 +15,7 @@
 
 #include "client/home/files.h"
 #include "crypto/base/hex.h"
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 #include "proto/encoding/labelled.h"
 #include "proto/wire/quorate.pb.h"
 #include "sim/cli/commands.h"
@@ -263,7 +263,7 @@ bool is_event(const nlohmann::json& read) {
 // Only lines that are events; a trace ends with its result, which is not one.
 std::optional<nlohmann::json> next_event(const Lines& lines) {
   while (const std::optional<std::string> line = lines()) {
-    nlohmann::json read = nlohmann::json::parse(unless_too_deep(*line), nullptr, false);
+    nlohmann::json read = json_or_null(*line);
     if (is_event(read)) return read;
   }
   return std::nullopt;

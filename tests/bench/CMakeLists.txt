@@ -3,7 +3,7 @@
 quorate_program(quorate-bench
   SOURCES attestation_bench.cpp dkg_bench.cpp ledger_bench.cpp main.cpp rsa_bench.cpp signing_bench.cpp yardstick.cpp
   LINK quorate::crypto_frost quorate::crypto_ed25519 quorate::crypto_rsa quorate::node_ledger quorate_test_slow_gateway
-       sodium benchmark::benchmark)
+       quorate::platform_text quorate::proto_statement simdjson::simdjson sodium benchmark::benchmark)
 target_include_directories(quorate-bench PRIVATE ${PROJECT_SOURCE_DIR})
 
 # A gateway's files and sessions, for `script/bench gateway`.

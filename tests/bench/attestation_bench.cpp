@@ -4,6 +4,8 @@
 // before it, so that a busy machine slows both.
 
 #include "crypto/base/invariant.h"
+#include "platform/text/read_json.h"
+#include "proto/statement/json_reader.h"
 #include "tests/bench/yardstick.h"
 #include "tests/support/slow_gateway_fixture.h"
 
@@ -40,9 +42,31 @@ void add_decision(const std::string& name, const std::vector<std::string>& signe
       ->Unit(benchmark::kMicrosecond);
 }
 
+// Times the parsing alone of the two texts that one decision reads: an envelope and its payload.
+// The difference between the two readers is what simdjson saves.
+template <typename Read>
+void add_json_reader(const std::string& name, Read read) {
+  benchmark::RegisterBenchmark(("attestation/json/" + name).c_str(), [=](benchmark::State& state) {
+    testing::GatewayFixture fixture;
+    fixture.signers = {"eu", "us"};
+    const attestation::Envelope envelope = fixture.envelope();
+    const std::string text = attestation::write(envelope);
+    for (auto unused : state) {
+      static_cast<void>(unused);
+      QUORATE_INVARIANT(read(text) && read(text_of(envelope.payload)));
+    }
+  })->Unit(benchmark::kMicrosecond);
+}
+
 }  // namespace
 
 void register_attestation() {
+  add_json_reader("simdjson", [](std::string_view text) {
+    simdjson::dom::parser parser;
+    return statement::parse_json(parser, text).has_value();
+  });
+  add_json_reader("nlohmann",
+                  [](std::string_view text) { return read_json(text, "it").has_value(); });
   add_decision("allow/2_of_3", {"eu", "us"});
   add_decision("deny/1_of_3", {"eu"});
   // The most that a stranger can make a gateway compute: sixteen signatures, each tried with all.

@@ -29,7 +29,8 @@ target_include_directories(quorate-fuzz PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_CU
 target_link_libraries(quorate-fuzz PRIVATE
   quorate::crypto_vartime quorate::proto_wire quorate::proto_statement quorate::proto_ledger
   quorate::proto_acme quorate::proto_ceremony quorate::platform_text quorate::node_config quorate::node_acme quorate::proto_oidc
-  quorate::node_setup quorate::node_policy quorate_test_slow_gateway quorate::node_core quorate::client_acme quorate::client_agent quorate::client_changes quorate::client_home quorate::client_signing quorate::client_revocation quorate::client_keys quorate_warnings sodium)
+  quorate::node_setup quorate::node_policy quorate_test_slow_gateway quorate::node_core quorate::client_acme quorate::client_agent quorate::client_changes quorate::client_home quorate::client_signing quorate::client_revocation quorate::client_keys quorate_warnings sodium
+  simdjson::simdjson)
 quorate_use_precompiled(quorate-fuzz)
 target_link_options(quorate-fuzz PRIVATE -fsanitize=fuzzer)
 set_target_properties(quorate-fuzz PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)

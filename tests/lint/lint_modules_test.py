@@ -80,7 +80,7 @@ VIOLATIONS = [
     ("node/server/server.cpp", "std::ifstream in(path);", "read with a limit"),
     ("node/server/server.cpp", "void g() { std::getline(std::cin, line); }", "read with a limit"),
     ("node/server/server.cpp", "void g() { ::read(file, buffer, size); }", "read with a limit"),
-    ("node/server/server.cpp", "auto value = nlohmann::json::parse(text);", "limit the depth first"),
+    ("node/server/server.cpp", "auto value = nlohmann::json::parse(text);", "read JSON strictly"),
     ("platform/text/saved.cpp", '#include "proto/wire/decode.h"', "platform/ must not include proto/"),
     ("platform/text/saved.cpp", '#include "crypto/frost/signer.h"', "it knows nothing of Quorate"),
     ("node/core/CMakeLists.txt", "target_link_libraries(x PUBLIC quorate::client_signing)", "node/ must not link"),

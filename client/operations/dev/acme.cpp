@@ -9,7 +9,7 @@
 #include "client/operations/dev/gateway.h"
 #include "client/operations/dev/service.h"
 #include "crypto/base/hex.h"
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 #include "platform/text/strings.h"
 #include "proto/io/https_client.h"
 
@@ -113,7 +113,7 @@ Result<Introduction> make_front_end(const QuorumFolder& quorum_dir, const AcmeSe
           {"init", quorum_dir.front_end().string(), "--url", setup.url(), "--roster",
            roster.string(), "--root", acme_root, "--listen",
            "127.0.0.1:" + std::to_string(setup.port), "--identity", "localhost", "--json"}));
-  nlohmann::json answer = nlohmann::json::parse(unless_too_deep(output), nullptr, false);
+  nlohmann::json answer = json_or_null(output);
   if (!answer.is_object() || !answer["node_client"].is_string() ||
       !answer["policy_front"].is_string()) {
     return fail(Code::tool_failed, "quorate-acme init did not say what the nodes must add");
@@ -208,7 +208,7 @@ Status make_acme(const QuorumFolder& quorum_dir, const AcmeSetup& setup, const h
 Result<std::optional<AcmeSetup>> load_acme(const QuorumFolder& quorum_dir) {
   if (!home::is_there(setup_file(quorum_dir))) return std::optional<AcmeSetup>();
   QUORATE_TRY(const std::string text, home::read_file(setup_file(quorum_dir), settings_limit));
-  nlohmann::json saved = nlohmann::json::parse(unless_too_deep(text), nullptr, false);
+  nlohmann::json saved = json_or_null(text);
   const auto is_port = [&](const char* key) {
     return saved[key].is_number_unsigned() && saved[key].get<std::uint64_t>() <= UINT16_MAX;
   };

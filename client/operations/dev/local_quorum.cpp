@@ -19,7 +19,7 @@
 #include "client/rpc/node_connections.h"
 #include "crypto/base/hex.h"
 #include "platform/os/durable.h"
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 #include "platform/text/settings.h"
 
 namespace quorate::dev {
@@ -57,7 +57,7 @@ Result<home::RosterNode> make_node(const QuorumFolder& quorum_dir, const std::st
                   {"init", dir.string(), "--name", name, "--quorum", params.quorum, "--operator",
                    operator_name, "--listen", address.text(), "--custody", word(params.custody),
                    "--json"}));
-  const nlohmann::json answer = nlohmann::json::parse(unless_too_deep(output), nullptr, false);
+  const nlohmann::json answer = json_or_null(output);
   if (!answer.is_object()) {
     return fail(Code::tool_failed, "quorate-node init did not answer with a JSON object");
   }

@@ -14,7 +14,7 @@
 #include "crypto/base/printable.h"
 #include "platform/os/open_file.h"
 #include "platform/os/process.h"
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 #include "platform/text/strings.h"
 
 namespace quorate::operations {
@@ -59,7 +59,7 @@ CommandResult<std::string> read_token_source(const TokenSource& source, const st
 std::string taken_out(std::string text) {
   while (!text.empty() && (text.back() == '\n' || text.back() == '\r')) text.pop_back();
   if (!text.starts_with('{')) return text;
-  const nlohmann::json answer = nlohmann::json::parse(unless_too_deep(text), nullptr, false);
+  const nlohmann::json answer = json_or_null(text);
   for (const char* member : {"id_token", "value"}) {
     if (!answer.is_object()) break;
     const auto token = answer.find(member);
@@ -113,7 +113,7 @@ std::optional<TokenClaims> claims_of(std::string_view token) {
   if (second == token.npos || token.find('.', second + 1) != token.npos) return std::nullopt;
   const auto text = decode_part(token.substr(first + 1, second - first - 1));
   if (!text) return std::nullopt;
-  const nlohmann::json claims = nlohmann::json::parse(unless_too_deep(*text), nullptr, false);
+  const nlohmann::json claims = json_or_null(*text);
   if (!claims.is_object()) return std::nullopt;
   TokenClaims out{text_claim(claims, "iss"), text_claim(claims, "sub"), text_claim(claims, "nonce"),
                   audiences_in(claims), std::nullopt};

@@ -5,7 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "platform/text/json_depth.h"
+#include "platform/text/read_json.h"
 
 namespace quorate::sim::orders {
 namespace {
@@ -126,7 +126,7 @@ void Applicant::send(const std::string& url, std::string body,
   around_.front.request(std::move(request), [this, then = std::move(on_page)](
                                                 const std::optional<http::Answer>& answer) {
     if (!answer) return go_on_after(second);
-    const Page page{*answer, nlohmann::json::parse(unless_too_deep(answer->body), nullptr, false)};
+    const Page page{*answer, json_or_null(answer->body)};
     nonce_ = page.header("Replay-Nonce");
     if (nonce_.empty()) return complain("gets an answer without a nonce");
     // As after each start of the front end.
