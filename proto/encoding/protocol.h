@@ -3,6 +3,8 @@
 
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string_view>
 
 namespace quorate::encoding {
@@ -78,5 +80,10 @@ inline constexpr const char* no_operator = "names no operator";           // 501
 constexpr bool has(std::string_view reason, std::string_view phrase) {
   return reason.find(phrase) != std::string_view::npos;
 }
+
+// Returns the period in a reason such as "... requests that live at most 90 min; ...". It has no
+// field of its own: older clients reject unknown fields, and a client that only signs never tells
+// the node its features.
+std::optional<std::uint64_t> max_lifetime_s_in(std::string_view reason);
 
 }  // namespace quorate::reasons

@@ -43,6 +43,7 @@ struct NodeOutcome {
   std::string reason;
   std::optional<signing::ReportedVerdict> verdict = {};  // if it recorded one
   std::string evidence = {};                             // the file with the proof, if it lied
+  std::uint64_t max_lifetime_s = 0;  // with `Code::life`: what the profile allows, or 0 if unknown
 };
 
 // Why a command did not do what it was asked to.

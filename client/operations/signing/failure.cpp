@@ -181,7 +181,10 @@ NodeOutcome node_outcome(const signing::NodeReport& node) {
       node.conduct == signing::SignerStatus::refused ? refusal_code(node.code) : node.conduct;
   const std::string reason =
       node.reason + (must_be_upgraded(node) ? "; " + node.name + " must be upgraded for this" : "");
-  return {node.name, std::move(code), reason, node.verdict};
+  NodeOutcome outcome{node.name, std::move(code), reason, node.verdict};
+  if (outcome.code == Code::life)
+    outcome.max_lifetime_s = reasons::max_lifetime_s_in(node.reason).value_or(0);
+  return outcome;
 }
 
 bool is_short_of_approvals(const signing::Report& report) {

@@ -337,21 +337,6 @@ CommandResult<Signature> gather_as_guest(Client& client, const Underway& underwa
 
 constexpr std::uint64_t lifetime_remembered_s = 7 * saved_life_s;
 
-// Of "... allows requests that live at most 90 min; ...". 0 where the words are other ones.
-std::uint64_t lifetime_allowed_by(const std::string& reason) {
-  constexpr std::string_view phrase = reasons::max_lifetime;
-  const std::size_t index = reason.find(phrase);
-  if (index == std::string::npos) return 0;
-  std::istringstream rest(reason.substr(index + phrase.size()));
-  std::uint32_t count = 0;
-  std::string unit;
-  rest >> count >> unit;
-  return std::uint64_t{count} * (unit == "h;"     ? 3600U
-                                 : unit == "min;" ? 60U
-                                 : unit == "s;"   ? 1U
-                                                  : 0U);
-}
-
 Path lifetime_file(const home::Home& home, const statement::Statement& statement) {
   return home.requests() / (statement.root + "." + statement.profile + ".life");
 }
@@ -545,7 +530,7 @@ std::optional<std::uint64_t> shorter_lifetime(const CommandError& refusal,
   std::optional<std::uint64_t> least_s;
   for (const NodeOutcome& node : refusal.nodes) {
     if (node.code == Code::life)
-      least_s = std::min(least_s.value_or(UINT64_MAX), lifetime_allowed_by(node.reason));
+      least_s = std::min(least_s.value_or(UINT64_MAX), node.max_lifetime_s);
   }
   if (!least_s) return std::nullopt;
   return *least_s < lifetime_s ? std::max(*least_s, default_lifetime_s) : default_lifetime_s;

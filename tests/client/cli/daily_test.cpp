@@ -7,6 +7,7 @@
 #include "client/home/request_file.h"
 #include "client/operations/certificates/usual_names.h"
 #include "client/operations/requests/complete.h"
+#include "client/operations/signing/failure.h"
 #include "client/operations/signing/request_signature.h"
 #include "crypto/base/hex.h"
 #include "tests/client/cli/command_line.h"
@@ -157,8 +158,10 @@ TEST(RequestLife, IsADayButNoLongerThanTheCertificateAndAnHourAtLeast) {
 
 TEST(RequestLife, ShrinksToWhatTheProfileAllowsAndOnlyForThatRefusal) {
   CommandError refusal{Exit::refused, operations::CommandCode::refused, "", ""};
-  refusal.nodes = {
-      {"alpha", Code::life, "profile p allows requests that live at most 90 min; this"}};
+  refusal.nodes = {operations::node_outcome(
+      {frost::Identifier::make(1).value(), "alpha", signing::SignerStatus::refused,
+       number(Code::life), "profile p allows requests that live at most 90 min; this",
+       std::nullopt})};
   EXPECT_EQ(shorter_lifetime(refusal, 86'400), 5'400U);
   EXPECT_EQ(shorter_lifetime(refusal, 3'600), std::nullopt);
   refusal.nodes[0].code = Code::rate_limited;

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "proto/encoding/protocol.h"
 #include "proto/statement/access_payload.h"
 #include "tests/node/policy/example.h"
 
@@ -79,6 +80,18 @@ TEST(PolicyRules, LifeOfARequest) {
   EXPECT_TRUE(judge(policy, asked, requested_by_alice()).status.has_value());
   asked.not_after += 1;
   EXPECT_EQ(code(judge(policy, asked, requested_by_alice())), Code::life);
+}
+
+TEST(PolicyRules, AClientCanReadTheAllowedLifetimeFromTheRefusal) {
+  for (const std::uint64_t allowed_s : {3'601U, 5'400U, 7'200U, 86'400U}) {
+    const Policy policy =
+        load(with("life = \"24h\"", "life = \"" + std::to_string(allowed_s) + "s\""));
+    statement::Statement statement = certificate_statement();
+    statement.not_after = statement.not_before + allowed_s + 1;
+    const Decision decision = judge(policy, statement, requested_by_alice());
+    EXPECT_EQ(reasons::max_lifetime_s_in(decision.status.error().message), allowed_s);
+  }
+  EXPECT_EQ(reasons::max_lifetime_s_in("a request may be valid for seven days"), std::nullopt);
 }
 
 TEST(PolicyRules, SubjectKeysOfTheKindsNamed) {
