@@ -63,7 +63,7 @@ class Revoking {
 
   Outcome run() && {
     exchange_.defer_store_failures();
-    if (const Status done = all_steps(); !done) note_failure(done.error());
+    if (const Status done = all_steps(); !done) note_failure(done.error(), callback_error_);
     report_entries();
     if (!exchange_.stored()) note_failure(exchange_.stored().error());
     return std::move(out_);
@@ -114,8 +114,17 @@ class Revoking {
     }
   }
 
-  void note_failure(const Error& reason) {
-    if (!out_.failure) out_.failure = reason;
+  void note_failure(const Error& reason, std::optional<std::size_t> callback_error = std::nullopt) {
+    if (out_.failure) return;
+    out_.failure = reason;
+    out_.callback_error = callback_error;
+  }
+
+  // Passes on a callback's result, and numbers its error for `Outcome::callback_error`.
+  template <typename T>
+  Result<T> from_callback(Result<T> result) {
+    if (!result) callback_error_ = callback_error_count_++;
+    return result;
   }
 
   Counted all_members() const {
@@ -128,7 +137,7 @@ class Revoking {
   }
 
   Status take_snapshot() {
-    QUORATE_TRY(snapshot_, keeper_.survey());
+    QUORATE_TRY(snapshot_, from_callback(keeper_.survey()));
     out_.x509_roots.clear();
     for (const ceremony::EpochRecord& root : snapshot_.roots) {
       if (!root.terms.empty() && !snapshot_.is_retired(root)) out_.x509_roots.push_back(root);
@@ -250,7 +259,7 @@ class Revoking {
       if (!next.is_needed && (!must_sign_ || would_enter_nothing)) return has_signed;
       const bool had_batches = names_batches();
       for (const Bytes& batch : next.batches) QUORATE_CHECK(exchange_.offer_batch(batch));
-      QUORATE_TRY(const attestation::Envelope list, keeper_.sign_list(next));
+      QUORATE_TRY(const attestation::Envelope list, from_callback(keeper_.sign_list(next)));
       ++out_.lists_signed;
       must_sign_ = false;
       out_.copied += next.copied;
@@ -275,9 +284,10 @@ class Revoking {
     for (int merges = 0;; ++merges) {
       const Result<bool> has_signed = sign_what_lacks();
       if (!has_signed) {
+        const auto callback_error = std::exchange(callback_error_, std::nullopt);
         QUORATE_TRY(const bool may_help, recover_from(has_signed.error()));
         if (may_help && merges < max_merges) continue;
-        note_failure(has_signed.error());
+        note_failure(has_signed.error(), callback_error);
         if (out_.lists_signed == 0 && goal_.signing == Goal::Signing::always) return Done{};
       }
       const std::size_t known = exchange_.lists().count();
@@ -313,7 +323,7 @@ class Revoking {
   // Step 4: searches the ledgers, and appends to `wanted_` the entries that are new or last longer.
   Status look_up(const Counted& counted) {
     if (!keeper_.find_certificates) return Done{};
-    QUORATE_TRY(out_.found, keeper_.find_certificates(counted));
+    QUORATE_TRY(out_.found, from_callback(keeper_.find_certificates(counted)));
     // A doubt is settled if somebody has already put the certificate or name on the list.
     const statement::Entries& listed = exchange_.lists().entries(goal_.root_id);
     std::erase_if(out_.found.in_doubt, [&](const UncertainMatch& doubt) {
@@ -360,6 +370,8 @@ class Revoking {
   const Goal& goal_;
   std::vector<statement::RevocationEntry> wanted_;
   bool must_sign_ = false;
+  std::size_t callback_error_count_ = 0;
+  std::optional<std::size_t> callback_error_;  // set while a callback's error is being returned
   home::QuorumSnapshot snapshot_;
   Outcome out_;
 };

@@ -139,6 +139,9 @@ struct Outcome {
   // The first error of the run, such as one that ended the signing or the search early. It is `io`
   // if the home could not store a list.
   std::optional<Error> failure = {};
+  // If a callback returned `failure`: its index among all errors that callbacks returned in this
+  // run. A caller whose own errors are richer than `Error` can find the original by it.
+  std::optional<std::size_t> callback_error = {};
   std::size_t lists_signed = 0;
   // The entries from the goal and from the search that are on the newest list.
   std::vector<statement::RevocationEntry> entered = {};

@@ -773,11 +773,11 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
 RevocationRun run_keeper(Client& client, ListRoot& root, revocation::Goal goal,
                          const ListSigning& signing, const LookUp& look_up) {
   RevocationRun run;
-  // The core passes on only a code and a line, which find the whole error again.
-  std::map<std::string, CommandError> problems;
+  // The core carries only a code and a message, so the full errors are kept here.
+  std::vector<CommandError> callback_errors;
   const auto for_the_core = [&]<typename T>(CommandResult<T> result) -> Result<T> {
     if (result) return *std::move(result);
-    problems.insert_or_assign(result.error().what, result.error());
+    callback_errors.push_back(result.error());
     return fail(cause_of(result.error()), result.error().what);
   };
   revocation::Keeper keeper{[&] { return for_the_core(client.survey(root.lists->nodes())); },
@@ -794,9 +794,10 @@ RevocationRun run_keeper(Client& client, ListRoot& root, revocation::Goal goal,
 
   run.outcome =
       revocation::revoke(root.lists->nodes(), *root.lists, root.lists->exchange(), keeper, goal);
-  if (const std::optional<Error>& failure = run.outcome.failure) {
-    const auto known = problems.find(failure->message);
-    run.failure = known != problems.end() ? known->second : explained(*failure);
+  if (run.outcome.callback_error) {
+    run.failure = callback_errors.at(*run.outcome.callback_error);
+  } else if (run.outcome.failure) {
+    run.failure = explained(*run.outcome.failure);
   }
   return run;
 }

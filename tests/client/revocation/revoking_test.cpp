@@ -228,6 +228,22 @@ TEST_F(RevokingSteps, ARefusedListEntersNothingAndIsAFailure) {
   const Outcome outcome = revoke_bob();
   EXPECT_EQ(outcome.failure.value().code, Code::requester_not_allowed);
   EXPECT_TRUE(outcome.entered.empty());
+  EXPECT_EQ(outcome.callback_error, 0U);
+}
+
+TEST_F(RevokingSteps, TheFirstOfTwoErrorsWithOneMessageIsReported) {
+  bool has_tried_signing = false;
+  keeper_.sign_list = [&](const NextList& /*next*/) -> Result<attestation::Envelope> {
+    has_tried_signing = true;
+    return fail(Code::requester_not_allowed, "it failed");
+  };
+  keeper_.survey = [&]() -> Result<home::QuorumSnapshot> {
+    if (has_tried_signing) return fail(Code::io, "it failed");
+    return snapshot_;
+  };
+  const Outcome outcome = run({{}, {entry_for("bob")}, Goal::Signing::when_needed});
+  EXPECT_EQ(outcome.failure.value().code, Code::requester_not_allowed);
+  EXPECT_EQ(outcome.callback_error, 0U);
 }
 
 }  // namespace
