@@ -55,7 +55,8 @@ http::Answer Engine::account_answer(unsigned status, const Account& account, Jso
 }
 
 Reply Engine::new_account(const Post& post) {
-  if (post.account) return malformed("the JWS must have `jwk` here, and no `kid`");
+  if (post.account)
+    return malformed("the JWS of a newAccount request must have `jwk`, and no `kid`");
   const Json* only_existing = member_of(post.payload, "onlyReturnExisting");
   if (only_existing != nullptr && !only_existing->is_boolean()) {
     return malformed("`onlyReturnExisting` must be true or false");
@@ -66,7 +67,8 @@ Reply Engine::new_account(const Post& post) {
     return refuse("unauthorized", 401, "the account of this key is deactivated; use a new key");
   }
   if (only_existing != nullptr && only_existing->get<bool>()) {
-    return refuse("accountDoesNotExist", 400, "this key has no account");
+    return refuse("accountDoesNotExist", 400,
+                  "this key has no account, and `onlyReturnExisting` forbids creating one");
   }
   if (known) return unauthorized("this key was replaced and can't be used for an account again");
 

@@ -135,13 +135,15 @@ Status read_roots_and_profiles(Section& file, Config& config) {
     QUORATE_TRY(RootSettings root, read_root(section, config));
     config.roots.push_back(std::move(root));
   }
-  if (config.roots.empty()) return file.wrong("there is no [[root]]");
+  if (config.roots.empty())
+    return file.wrong("there is no [[root]] section, and at least one is required");
   QUORATE_TRY(std::vector<Section> profiles, file.sections("profile"));
   for (Section& section : profiles) {
     QUORATE_TRY(Profile profile, read_profile(section, config));
     config.profiles.push_back(std::move(profile));
   }
-  if (config.profiles.empty()) return file.wrong("there is no [[profile]]");
+  if (config.profiles.empty())
+    return file.wrong("there is no [[profile]] section, and at least one is required");
   return Done{};
 }
 

@@ -78,7 +78,9 @@ Reply Engine::finalize(const Post& post, StoredOrder order) {
     }
   }
   if (state != ObjectStatus::ready)
-    return refuse("orderNotReady", 403, "the order is " + std::string(name(state)));
+    return refuse("orderNotReady", 403,
+                  "the order is " + std::string(name(state)) +
+                      ", and only an order that is ready can be finalized");
   QUORATE_TRY(Issuance issuance, prepare_issuance(order, post.key.jwk(), post.jws.text));
   QUORATE_CHECK(charge(certificates_, post, "certificates"));
   order.row.state = State::processing;

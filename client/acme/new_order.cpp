@@ -141,7 +141,9 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
   acme::OrderParams& params = opening.terms;
   QUORATE_TRY(opening.wanted_end_s, valid_before_for(post.payload, *opening.profile, now_.unix_s));
   QUORATE_TRY(const std::string replaces, text_member(post.payload, "replaces"));
-  if (replaces.size() > max_shown_identifier_length) return malformed("`replaces` is too long");
+  if (replaces.size() > max_shown_identifier_length)
+    return malformed("the order's `replaces` is longer than " +
+                     std::to_string(max_shown_identifier_length) + " bytes");
   opening.row.identifiers = identifiers.as_sent.dump();
   QUORATE_CHECK(check_capacity());
   QUORATE_CHECK(

@@ -59,7 +59,9 @@ Reply Engine::revoke(const Post& post) {
   // It is kept as it came, and takes others' room in the timer's answer. Base64url, twice, gives
   // 16/9.
   if (post.jws.text.size() > revocation->der.size() * 16 / 9 + around_certificate_bytes) {
-    return malformed("the request is much longer than its certificate needs");
+    return malformed(
+        "the revocation request is too long for the certificate in it; remove extra fields and "
+        "padding from the JWS");
   }
   const x509::Certificate& certificate = revocation->certificate;
   acme::RevocationRequest request{post.key.jwk(), post.jws.text, ""};

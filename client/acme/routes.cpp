@@ -128,8 +128,10 @@ Reply Engine::serve_post(const Post& post, const PathParts& path, const Profile&
       is_open_path(path) || is_any_path(path, {"acct/*/orders", "order/*", "cert/*"});
   const bool only_writes =
       is_order || is_any_path(path, {"new-account", "key-change", "revoke", "finalize/*"});
-  if (only_reads && !post.payload.empty()) return malformed("the payload must be empty here");
-  if (only_writes && post.payload.is_null()) return malformed("the payload is empty");
+  if (only_reads && !post.payload.empty())
+    return malformed("the JWS payload must be empty, because this URL accepts only POST-as-GET");
+  if (only_writes && post.payload.is_null())
+    return malformed("the JWS payload is empty, and this URL needs a JSON object");
 
   if (first == "revoke") return revoke(post);
   if (first == "new-account") return new_account(post);

@@ -195,7 +195,8 @@ Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& folder, 
   const std::uint64_t version =
       first_of(opened->rows(only_number, "PRAGMA user_version")).value_or(0);
   if (version > schema_version) {
-    return fail(Code::configuration, file.string() + " was written by a later release");
+    return fail(Code::configuration,
+                file.string() + " was written by a later release; upgrade quorate-acme");
   }
   if (version == 0) {
     for (const char* statement : schema) opened->write(statement);

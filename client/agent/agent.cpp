@@ -159,20 +159,23 @@ Actions Agent::sign(ConnectionId id, const Sign& sign_message, Time now) {
         id, encode({settings_.subject_key().blob(), sign_message.data, sign_message.flags})}};
   }
   if (!is_login(sign_message.data, sign_message.key))
-    return refuse(id, "the certificate is for logins only");
+    return refuse(
+        id,
+        "the agent's SSH certificate is for logins only, and the data to sign is not an SSH login");
   return {Reply{id, signature_answer(ssh::ed25519_signature_blob(key->sign(sign_message.data)))}};
 }
 
 Actions Agent::sign_by_root(ConnectionId id, const Root& root, ByteView data, Time now) {
   Connection& connection = connections_.at(id);
-  if (is_locked_) return refuse(id, "the agent is locked");
+  if (is_locked_) return refuse(id, "the agent is locked; unlock it with `ssh-add -X`");
   if (!connection.is_key_tool()) {
     return refuse(id, root.name + " signs only for ssh-keygen on the agent's own machine");
   }
   const auto busy =
       std::ranges::count_if(connections_, [](const auto& entry) { return entry.second.has_job(); });
   if (static_cast<std::size_t>(busy) >= signatures_limit) {
-    return refuse(id, "too many signatures were requested at once");
+    return refuse(id, "too many signatures were requested at once; the agent handles at most " +
+                          std::to_string(signatures_limit) + " at a time");
   }
   Result<Params> params = read_params(data, root.key);
   if (!params) return refuse(id, params.error().message);

@@ -148,7 +148,9 @@ Result<Params> read_params(ByteView data, const ssh::PublicKey& root) {
   }
   const auto again = ssh::to_be_signed(parsed->fields, root, parsed->nonce, parsed->serial);
   if (!again || !std::ranges::equal(*again, data)) {
-    return fail(Code::malformed, "this is not a certificate whose CA is the requested root");
+    return fail(Code::malformed,
+                "the SSH certificate to sign does not name the requested root as its CA, or is not "
+                "encoded canonically");
   }
   return CertificateParams{std::move(parsed->fields), parsed->nonce, parsed->serial};
 }

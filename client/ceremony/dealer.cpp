@@ -61,7 +61,8 @@ Result<encoding::Signed> deal_rsa(const ToDealer& to_dealer, const RsaDealer& de
   const ceremony::Proposal& proposal = to_dealer.proposal;
   const ceremony::Member* self = proposal.dealers().find(dealer.identity.public_key());
   if (!proposal.has_rsa_dealer() || self == nullptr)
-    return fail(Code::base_differs, "the proposal names another dealer");
+    return fail(Code::base_differs,
+                "the ceremony's proposal names another dealer for the RSA key, or none");
   if (proposal.makes_key() != (dealer.imported == nullptr)) {
     return fail(Code::base_differs,
                 proposal.makes_key() ? "the proposal is for a new key, and the dealer was given one"
@@ -71,7 +72,8 @@ Result<encoding::Signed> deal_rsa(const ToDealer& to_dealer, const RsaDealer& de
       (rsa_root_id(dealer.imported->modulus()) != proposal.imported_rsa_id ||
        8 * dealer.imported->modulus().size() != proposal.modulus_bits)) {
     return fail(Code::base_differs,
-                "this is not the key of the certificate that the proposal imports");
+                "the private key does not match the CA certificate in the import proposal; give "
+                "the key of that certificate");
   }
   MixedEntropy entropy(own);
   QUORATE_TRY(const Hellos hellos, hear_members(to_dealer, entropy));
@@ -98,7 +100,9 @@ Result<Signed> deal_key(const ceremony::Proposal& proposal, const std::vector<Si
                         const ed25519::SigningKey& key, Entropy& entropy) {
   const ceremony::Member* holder = proposal.base.find(key.public_key());
   if (proposal.kind != ceremony::Kind::import || holder == nullptr) {
-    return fail(Code::base_differs, "this is not the key that the proposal imports");
+    return fail(Code::base_differs,
+                "the private key does not match the public key in the import proposal; give the "
+                "key that was proposed");
   }
   const auto checked = check_hellos(proposal, hellos);
   if (!checked) return Unexpected(checked.error().error);

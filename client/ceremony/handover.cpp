@@ -83,11 +83,15 @@ class Carrier {
       // One that does not decode may be too large to pass on, which would look like the member's
       // fault.
       if (part && part_hash(*part) == hash && decode_part(*part)) return *std::move(part);
-      failed.emplace_back(
-          i, part ? Error{Code::note_invalid, "it sent the wrong part"} : part.error());
+      failed.emplace_back(i, part ? Error{Code::note_invalid,
+                                          "the hand-over part that it sent is malformed, or does "
+                                          "not have the requested hash"}
+                                  : part.error());
     }
     if (failed.empty()) {
-      first_problem_ = Error{Code::malformed, "it asks for a part that no hand-over note lists"};
+      first_problem_ =
+          Error{Code::malformed,
+                "the receiving node requests a part of the hand-over that no hand-over note lists"};
       offers_.clear();
     }
     for (auto it = failed.rbegin(); it != failed.rend(); ++it) {
@@ -113,7 +117,9 @@ class Carrier {
     std::set<Hash> delivered;
     while (taking.lacking && !taking.lacking->empty()) {
       const Hash hash = taking.lacking->front();
-      if (!delivered.insert(hash).second) return fail(Code::malformed, "it asks for a part again");
+      if (!delivered.insert(hash).second)
+        return fail(Code::malformed,
+                    "the receiving node requests a part of the hand-over that it was already sent");
       const std::optional<Bytes> part = fetch_part(hash);
       if (!part) return false;
       taking = nodes_.take(member_, reshare_, {}, *part);

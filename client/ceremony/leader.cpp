@@ -21,8 +21,8 @@ Result<Leader> Leader::make(Plan plan) {
   QUORATE_CHECK(ceremony::check(proposal));
   for (const Party& party : parties(proposal)) {
     if (!plan.names.contains(party.number)) {
-      return fail(Code::not_a_member,
-                  "no name is known for participant " + std::to_string(party.number.number()));
+      return fail(Code::not_a_member, "the ceremony's plan has no node name for participant " +
+                                          std::to_string(party.number.number()));
     }
   }
   return Leader(std::move(plan), std::move(proposal));

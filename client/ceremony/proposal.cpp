@@ -32,7 +32,8 @@ Result<Proposal> draft(const NewRoot& root, const MemberSet& base, std::uint64_t
   }
   if (std::set<ed25519::Point>(root.members.begin(), root.members.end()).size() !=
       root.members.size()) {
-    return fail(Code::limits, "one node can't be two members of a root");
+    return fail(Code::limits,
+                "the same node is listed twice among the root's members; list each node once");
   }
 
   Proposal proposal;

@@ -93,8 +93,9 @@ Result<ApprovalOutcome> exchange_approvals(home::Nodes& nodes, const ChangeExcha
   const std::size_t threshold = context.root.members.threshold;
   if (responses.held.size() < threshold) {
     return Unexpected(responses.refusal.value_or(
-        Error{Code::too_few_nodes,
-              "too few members of the root " + context.root.root + " follow it and answer"}));
+        Error{Code::too_few_nodes, "too few members of the root " + context.root.root +
+                                       " answer and hold the change for approval; " +
+                                       std::to_string(threshold) + " are needed"}));
   }
   std::vector<std::string> waiting;
   for (const auto& [node, pending] : responses.held) {

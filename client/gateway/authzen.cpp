@@ -14,7 +14,8 @@ namespace {
 using nlohmann::json;
 
 Result<Evaluation> read_entry(const json& entry) {
-  if (!entry.is_object()) return fail(Code::malformed, "an evaluation is not an object");
+  if (!entry.is_object())
+    return fail(Code::malformed, "an evaluation in the AuthZEN request is not a JSON object");
   return read_evaluation(entry);
 }
 
@@ -52,18 +53,22 @@ Result<Evaluations> Evaluations::read(const http::Request& request, const Config
   QUORATE_TRY(const json body, read_json(request, Endpoint::authzen));
   const auto entries = body.find("evaluations");
   if (entries == body.end()) return evaluations;
-  if (!entries->is_array()) return fail(Code::malformed, "`evaluations` is not an array");
+  if (!entries->is_array())
+    return fail(Code::malformed, "`evaluations` in the AuthZEN request is not an array");
   if (entries->size() > limit) {
-    return fail(Code::too_large, "there are more than " + std::to_string(limit) + " `evaluations`");
+    return fail(Code::too_large, "the AuthZEN request has more than " + std::to_string(limit) +
+                                     " `evaluations`; split it into several requests");
   }
   if (const auto options = body.find("options"); options != body.end()) {
     constexpr std::array names = {"execute_all", "deny_on_first_deny", "permit_on_first_permit"};
-    if (!options->is_object()) return fail(Code::malformed, "`options` is not an object");
+    if (!options->is_object())
+      return fail(Code::malformed, "`options` in the AuthZEN request is not an object");
     const json semantic = options->value("evaluations_semantic", json(names[0]));
     const auto found = std::find(names.begin(), names.end(), semantic);
     if (found == names.end()) {
       return fail(Code::malformed,
-                  "`evaluations_semantic` is not one of the three values that AuthZEN defines");
+                  "`evaluations_semantic` must be execute_all, deny_on_first_deny or "
+                  "permit_on_first_permit");
     }
     evaluations.semantic_ = static_cast<Semantic>(found - names.begin());
   }

@@ -134,7 +134,8 @@ Result<SshLogin> read_certificate(std::string_view line, const SshSettings& sett
     return fail(Code::signature_invalid, "the certificate's signature does not verify");
   }
   if (certificate.fields.type != ssh::CertificateType::user) {
-    return fail(Code::malformed, "this is a host certificate");
+    return fail(Code::malformed,
+                "the SSH certificate is a host certificate, and a login needs a user certificate");
   }
   for (const ssh::Option& option : certificate.fields.critical) {
     if (!ssh::is_critical_option(option.name) || ssh::is_option_of_others(option.name)) {
@@ -404,10 +405,10 @@ Verdict Authorizer::keep_certificate(const Question& incoming, const Moment& mom
   // other keys.
   if (PossessedKey{access.cnf_type, access.cnf} != login->key)
     return refused(incoming, moment.now_s, Reason::possession,
-                   "it is not for the certificate's key");
+                   "the attestation is not for the SSH certificate's key");
   if (std::ranges::count(access.act, config_.ssh->action) == 0)
     return refused(incoming, moment.now_s, Reason::resource,
-                   "it is not for the action " + config_.ssh->action);
+                   "the attestation is not for the action " + config_.ssh->action);
   for (const std::string& resource : access.res) {
     if (!memory_.keep_deposit(access.cnf, resource, login->envelope,
                               verdict.expires_s + config_.skew_s))
@@ -450,7 +451,10 @@ Result<SshLogin> read_login(std::string_view body, const SshSettings& settings) 
   const std::string_view user = take_until(body, '\n');
   const bool is_user = !user.empty() && user.size() <= max_user_length &&
                        is_made_of(user, Letters::any_case, "._-@");
-  if (!is_user) return fail(Code::malformed, "this is not a valid user name");
+  if (!is_user)
+    return fail(Code::malformed, "the SSH login's user name must have 1 to " +
+                                     std::to_string(max_user_length) +
+                                     " letters, digits or characters of ._-@");
   QUORATE_TRY(SshLogin login, read_certificate(take_until(body, '\n'), settings));
   login.user = user;
   return login;

@@ -67,7 +67,10 @@ Result<std::unique_ptr<Memory>> Memory::open(const std::filesystem::path& file, 
   if (found == 0) {
     QUORATE_CHECK(memory->create_tables(tables));
   } else if (found != version) {
-    return fail(Code::io, file.string() + " was written by another version of this program");
+    return fail(Code::io, file.string() +
+                              " was written by another version of this program: its format is " +
+                              std::to_string(found) + ", and this release reads format " +
+                              std::to_string(version));
   }
   QUORATE_TRY(const bool is_current,
               memory->database_->has_row("SELECT 1 FROM sqlite_schema WHERE name = 'browser'"));

@@ -59,7 +59,8 @@ Result<std::string> host_of(std::string text) {
   text = in_lower_case(text);
   const bool is_host =
       !text.empty() && text.size() <= 260 && is_made_of(text, Letters::lower_case, ".-:[]_");
-  if (!is_host) return fail(Code::malformed, "the request names no host");
+  if (!is_host)
+    return fail(Code::malformed, "the request names no host, or one that is not a valid host name");
   return text;
 }
 
@@ -283,7 +284,8 @@ Result<std::string> read_action(const json& action) { return text(action, "name"
 Result<std::string> read_resource(const json& resource) {
   QUORATE_TRY(const std::string type, text(resource, "type", "resource: "));
   // Else two resources would have one name.
-  if (type.find('/') != type.npos) return fail(Code::malformed, "resource: `type` has a slash");
+  if (type.find('/') != type.npos)
+    return fail(Code::malformed, "resource: `type` must not contain a slash");
   QUORATE_TRY(const std::string id, text(resource, "id", "resource: "));
   return type + "/" + id;
 }
@@ -356,7 +358,8 @@ std::optional<Endpoint> endpoint_at(std::string_view path) {
 Result<OriginalRequest> OriginalRequest::of(std::string method, std::string_view url) {
   const std::size_t after_scheme = url.find("://");
   const std::size_t slash = after_scheme == url.npos ? url.npos : url.find('/', after_scheme + 3);
-  if (slash == url.npos) return fail(Code::malformed, "`url` is not SCHEME://HOST/PATH");
+  if (slash == url.npos)
+    return fail(Code::malformed, "the request's `url` must have the form SCHEME://HOST/PATH");
   OriginalRequest original;
   original.method = std::move(method);
   original.scheme = url.substr(0, after_scheme);
@@ -371,7 +374,8 @@ Result<Question> read_caller(const http::Request& request, Endpoint endpoint,
                              const Config& config) {
   // People come through the proxy too: nobody else has a reason to be here.
   if (!config.trusts(request.peer)) {
-    return fail(Code::requester_not_allowed, request.peer + " is not listed in `trusted`");
+    return fail(Code::requester_not_allowed,
+                request.peer + " is not listed in `trusted` in gateway.toml");
   }
   Question question;
   question.endpoint = endpoint;

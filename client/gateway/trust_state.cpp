@@ -56,7 +56,9 @@ bool BatchedCertificates::names(std::string_view entry, std::uint64_t now_s) con
 Result<TrustKeeper::Taken> TrustKeeper::take(Kind kind, std::string_view text) {
   if (kind == Kind::bundle) return take_bundle(text);
   if (!lists_) {
-    return fail(Code::configuration, "there is no trust bundle yet to name the revocation root");
+    return fail(Code::configuration,
+                "the revocation list can't be verified yet: the gateway has no trust bundle to "
+                "name the revocation root");
   }
   QUORATE_TRY(const attestation::Envelope envelope,
               attestation::parse_envelope(bytes_of(text), attestation::revocation_form));
@@ -141,7 +143,8 @@ Result<TrustKeeper::Taken> TrustKeeper::take_batch(ByteView bytes) {
   if (wanted == named.end() || batches_.contains(hash)) return Taken::nothing;
   QUORATE_TRY(statement::Batch batch, statement::decode_batch(bytes));
   if (batch.root_id != wanted->second)
-    return fail(Code::malformed, "its root differs from the one in the revocation list");
+    return fail(Code::malformed,
+                "the batch belongs to a different root than the revocation list says");
   std::erase_if(batches_, [&](const auto& entry) { return !named.contains(entry.first); });
   batches_.emplace(hash, std::make_shared<const statement::Batch>(std::move(batch)));
   return Taken::news;

@@ -219,10 +219,10 @@ Status TrustStore::read_chain() {
   for (const Envelope& envelope : bundles) {
     const auto outcome = chain_->take(envelope);
     if (outcome) continue;
-    return fail(
-        Code::configuration,
-        display(folder_.folder()) +
-            " does not hold the chain of bundles that was put there: " + outcome.error().message);
+    return fail(Code::configuration,
+                display(folder_.folder()) +
+                    " is damaged, and its trust bundles no longer form a valid chain: " +
+                    outcome.error().message);
   }
   for (const int number : {1, 2}) {
     if (!is_there(split_file(number))) continue;

@@ -134,7 +134,8 @@ class Index::Builder {
     }
     revocation::RecordTerms terms = revocation::terms_of(record, std::cref(texts));
     if (terms.all.size() > max_terms)
-      return fail(Code::too_large, "a record has too many search terms");
+      return fail(Code::too_large, "a ledger record has more than " + std::to_string(max_terms) +
+                                       " search terms (names, keys and people)");
     // The first record always matches the background query, so that a search learns of this ledger
     // even if no other record matches.
     if (number == 0) terms.all.push_back({Field::background});
@@ -169,7 +170,7 @@ Result<audit::Hash> Index::hash_texts_before(std::uint64_t end) const {
 
 Result<Index> Index::load(const audit::LedgerCopy& ledger_copy) {
   if (ledger_copy.mark().held.frontier.size() > UINT32_MAX)
-    return fail(Code::too_large, "it has too many records for an index");
+    return fail(Code::too_large, "the ledger has more records than an index can hold (2^32 - 1)");
   QUORATE_TRY(home::FileReader leaves, home::FileReader::open(ledger_copy.leaves_file(), 0));
   Index index(ledger_copy, std::move(leaves));
   index.texts_size_ = ledger_copy.texts_size();
@@ -243,7 +244,9 @@ Status Index::extend(IndexHead head, const audit::Path& folder, const Progress& 
     Rows rows;
     while (frontier.size() < wanted.size() && rows.size() < rows_per_file) {
       QUORATE_TRY(const std::optional<Bytes> bytes, leaves.next());
-      if (!bytes) return fail(Code::malformed, "its records end too early");
+      if (!bytes)
+        return fail(Code::malformed,
+                    "the local copy of the ledger has fewer records than were pulled");
       const audit::DecodedLeaf leaf(*bytes);
       frontier.add(leaf.hash);
       QUORATE_CHECK(builder.add_next(leaf, rows));
@@ -361,7 +364,9 @@ Result<Numbers> Index::find(const revocation::Query& query) const {
     for (const IndexFile& file : files_) {
       QUORATE_CHECK(read_bucket(file, tag, on_row));
       if (numbers.size() + fact_rows.size() > max_found)
-        return fail(Code::too_large, "too many records match");
+        return fail(Code::too_large,
+                    "more than " + std::to_string(max_found) +
+                        " ledger records match, which is too many for an indexed search");
     }
   }
   for (const auto& fact : fact_rows.facts) numbers.push_back(fact.second);
@@ -451,7 +456,9 @@ Result<IndexFile> IndexFile::write(const home::Path& path, const IndexKey& key, 
   }
   QUORATE_CHECK(home::write_file(path, text_of(out), 0600, home::Existing::replace));
   QUORATE_TRY(IndexFile file, open(path, key));
-  if (file.head_ != head) return fail(Code::io, "another command has replaced " + path.string());
+  if (file.head_ != head)
+    return fail(Code::io, "another command has replaced the index file " + path.string() +
+                              " while this one was writing it");
   return file;
 }
 

@@ -267,7 +267,9 @@ Result<Leaf> succeeding_leaf(Holder holder, const DeclaredFields& fields, const 
     return description.starts_with("the usage ");
   };
   if (!usages && std::ranges::any_of(fields.lost, is_usage))
-    return fail(Code::usage, "it names neither the usage of a TLS server nor that of a client");
+    return fail(Code::usage,
+                "the certificate's extended key usage has neither serverAuth nor clientAuth; "
+                "choose one with --usage");
   Leaf leaf{std::move(holder), fields.names, validity, usages.value_or(Usages::both)};
   // A server without names was known by its common name, which today's verifiers don't read.
   const bool has_names = has_name_of(leaf, NameType::host) ||

@@ -106,7 +106,7 @@ Result<std::string> description_of(ByteView der) {
   const auto certificate = decoded<X509, d2i_X509, X509_free>(der);
   const Owned<BIO, BIO_free_all> text(BIO_new(BIO_s_mem()));
   if (!certificate || !text || X509_print(text.get(), certificate.get()) != 1)
-    return fail(Code::malformed, "OpenSSL can't describe the new certificate");
+    return fail(Code::malformed, "OpenSSL can't parse or print the new certificate");
   std::string out(BIO_ctrl_pending(text.get()), '\0');
   BIO_read(text.get(), out.data(), static_cast<int>(out.size()));
   return out;
@@ -164,7 +164,7 @@ Result<Chain> ordered_chain(std::vector<Bytes> certificates,
         left, [&](const Bytes& other) { return other != der && is_issued_by(other, der); });
   });
   if (next == left.end())
-    return fail(Code::usage, key ? "no certificate there is for the root's key"
+    return fail(Code::usage, key ? "none of the certificates in the file is for the root's key"
                                  : "it holds several certificates of one CA: give the newest");
   Chain chain;
   while (next != left.end()) {

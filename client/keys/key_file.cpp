@@ -120,7 +120,7 @@ Result<std::uint64_t> overwrite(const std::filesystem::path& path) {
     return fail(Code::io, errno_text());
   }
   if (opened.st_dev != about.st_dev || opened.st_ino != about.st_ino || !may_be_key_file(opened)) {
-    return fail(Code::io, "another file has just taken its place");
+    return fail(Code::io, "the key file was replaced by another file while it was being opened");
   }
   QUORATE_CHECK(write_whole(file.number(), Bytes(static_cast<std::size_t>(opened.st_size))));
   if (!sync_file(file)) return fail(Code::io, errno_text());

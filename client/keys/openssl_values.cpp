@@ -56,7 +56,7 @@ Result<Constraints> constraints_of(const X509* certificate) {
   if (X509_get_ext_by_NID(certificate, NID_name_constraints, -1) < 0) return out;
   const Owned<NAME_CONSTRAINTS, NAME_CONSTRAINTS_free> found(static_cast<NAME_CONSTRAINTS*>(
       X509_get_ext_d2i(certificate, NID_name_constraints, nullptr, nullptr)));
-  if (!found) return fail(Code::usage, "its name constraints are damaged");
+  if (!found) return fail(Code::usage, "the certificate's name constraints are damaged");
   QUORATE_TRY(const Scope permitted, bases_in(found->permittedSubtrees));
   QUORATE_TRY(Scope excluded, bases_in(found->excludedSubtrees));
   for (const Base& base : permitted) QUORATE_CHECK(permit(base, out));

@@ -28,7 +28,8 @@ Result<Wiped> first_line_in(const std::filesystem::path& path) {
   if (file.number() < 0) return fail(Code::io, errno_text());
   if (::isatty(file.number()) != 0) {
     return fail(Code::usage,
-                "a terminal would show it: leave the option out, and you will be prompted");
+                "this is a terminal, which would echo the passphrase: leave the option out, and "
+                "you will be prompted");
   }
   QUORATE_TRY(const Wiped text, read_up_to(file.number(), 2 * passphrase_limit));
   if (const Status encoding = text::check_encoding(text.expose_text()); !encoding) {

@@ -282,7 +282,9 @@ Status ListExchange::publish(const Envelope& envelope) {
   QUORATE_TRY(const SignedList list, lists_.verify(envelope));
   QUORATE_TRY(const bool is_added, take(list, nullptr));
   if (!is_added)
-    return fail(Code::batch_missing, "the list names a batch that is neither here nor at a node");
+    return fail(Code::batch_missing,
+                "the revocation list names a batch of revocations that neither this client nor any "
+                "node that answered has");
   std::vector<Node> to = nodes_.all();
   std::erase_if(
       to, [&](const Node& node) { return refusals_.contains({node.identity, list.root_id}); });

@@ -320,9 +320,9 @@ class ListWriter {
          {"v", 1}});
     if (text.size() + bytes_around_the_payload - bytes_around_the_entries >
         statement::largest_statement) {
-      return fail(
-          Code::list_full,
-          "revocation lists were signed concurrently, and their entries don't fit into one");
+      return fail(Code::list_full,
+                  "revocation lists were signed concurrently, and their entries together exceed "
+                  "the size limit of one list");
     }
     const ByteView bytes = bytes_of(text);
     // The payload contains user input, so it is validated by the same parser that the nodes use.

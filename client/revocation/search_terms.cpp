@@ -74,7 +74,10 @@ class RequestSelector {
       if (verdict != nullptr && !is_full() && ids_.insert(verdict->request_id).second)
         requests.terms.insert({Field::request, request_term(verdict->request_id)});
     }));
-    if (is_full()) return fail(Code::too_large, "too many requests are selected");
+    if (is_full())
+      return fail(Code::too_large,
+                  "the search matches " + std::to_string(max_requests) +
+                      " or more signing requests, which is too many for an indexed search");
     return select_(requests, [&](const ledger::Record& record, const FindText& text) {
       const auto* verdict = std::get_if<ledger::Verdict>(&record.body);
       if (visit && is_certificate(record) && ids_.contains(verdict->request_id))
@@ -192,7 +195,7 @@ Status select_for(const CertificateFilter& filter, std::uint64_t now_s, const Se
     for (std::size_t dot = host.find('.'); dot != host.npos; dot = host.find('.', dot + 1))
       first.terms.insert({Field::name, "*" + host.substr(dot), since_s});
   } else if (since_s == 0) {
-    return fail(Code::too_large, "all certificates are wanted");
+    return fail(Code::too_large, "a search for all certificates can't use the ledger index");
   }
   if (is_unfiltered) first.terms.insert({Field::root, "", since_s});
   // Possible renewals are found by requester for personal certificates, and by name for all others.

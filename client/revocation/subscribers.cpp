@@ -68,18 +68,26 @@ bool is_within_gap(const AdmissionOptions& options) {
 }  // namespace
 
 Result<std::vector<Bytes>> decode_waiting(std::string_view answer) {
-  if (answer.size() > waiting_answer_limit) return fail(Code::too_large, "it has more than 1 MiB");
-  const auto list = json_or_null(answer);
-  if (!list.is_array()) return fail(Code::malformed, "it is not a JSON list");
-  if (list.size() > max_waiting_requests) {
+  if (answer.size() > waiting_answer_limit)
     return fail(Code::too_large,
-                "it has more than " + std::to_string(max_waiting_requests) + " requests");
+                "the ACME front end's list of revocation requests is larger than 1 MiB");
+  const auto list = json_or_null(answer);
+  if (!list.is_array())
+    return fail(Code::malformed,
+                "the ACME front end's response is not a JSON list of revocation requests");
+  if (list.size() > max_waiting_requests) {
+    return fail(Code::too_large, "the ACME front end's response has more than " +
+                                     std::to_string(max_waiting_requests) + " revocation requests");
   }
   std::vector<Bytes> requests;
   for (const nlohmann::json& text : list) {
-    if (!text.is_string()) return fail(Code::malformed, "one of its requests is not a string");
+    if (!text.is_string())
+      return fail(Code::malformed,
+                  "a revocation request in the ACME front end's response is not a string");
     Result<Bytes> request = from_base64url(text.get_ref<const std::string&>());
-    if (!request) return fail(Code::malformed, "one of its requests is not base64url");
+    if (!request)
+      return fail(Code::malformed,
+                  "a revocation request in the ACME front end's response is not base64url");
     requests.push_back(*std::move(request));
   }
   return requests;
@@ -91,7 +99,9 @@ Result<statement::RevocationEntry> entry_for_subscriber(ByteView request, const 
   QUORATE_TRY(const acme::RevocationRequest decoded, acme::decode_revocation(request));
   QUORATE_TRY(const acme::Revocation checked, acme::check_revocation(decoded, root, issuer, now_s));
   const std::optional<statement::RootId> root_id = statement::root_id_of(issuer.key);
-  if (!root_id) return fail(Code::unknown_root, "no root has such a key");
+  if (!root_id)
+    return fail(Code::unknown_root,
+                "the key of the certificate's issuer is not of a type that a root can have");
   const x509::Certificate& certificate = checked.certificate;
   return statement::RevocationEntry{statement::RevocationType::person,
                                     x509_entry_end(certificate.validity.valid_before),

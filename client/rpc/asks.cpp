@@ -177,7 +177,7 @@ ConnectedNodes::Answers ConnectedNodes::carry(std::span<const home::Node> target
                     [&](Answers settled) { responses = std::move(settled); });
   quorum_.run_until([&] { return responses.has_value(); });
   Answers all(targets.size(),
-              fail(Code::timed_out, "it answers too slowly; --timeout gives it longer"));
+              fail(Code::timed_out, "it answers too slowly; allow more time with --timeout"));
   for (std::size_t i = 0; i < recipients.size(); ++i) {
     const auto& [index, waited] = recipients[i];
     all[index] = std::move((*responses)[i]);

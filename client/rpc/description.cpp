@@ -51,7 +51,7 @@ Result<AccessProfile> read_profile(const wire::v1::AccessProfile& message) {
   AccessProfile out{message.root(), name->get<std::string>(), to_hex(ledger::profile_hash(text)),
                     subject->get<std::string>(), max_life->get<std::uint64_t>()};
   if (!encoding::is_name(out.root) || !encoding::is_name(out.name)) {
-    return Unexpected(malformed("an invalid name"));
+    return Unexpected(malformed("a profile or root with an invalid name"));
   }
   if (!access.contains("version")) return out;
   try {
@@ -101,7 +101,8 @@ Result<Description> decode_to_show(const wire::v1::Description& message,
     QUORATE_TRY(out.access, decode(message.access()));
   }
   if (message.roots_size() > max_roots) {
-    return fail(Code::malformed, "it describes more roots than a node can have");
+    return fail(Code::malformed,
+                "it describes more roots than a node can have (" + std::to_string(max_roots) + ")");
   }
   for (const wire::v1::Root& root : message.roots()) {
     Bytes bytes = wire::copied(root.record());
@@ -117,7 +118,8 @@ Result<Description> decode_to_show(const wire::v1::Description& message,
     QUORATE_TRY(out.details, wire::decode(message.details()));
   }
   if (static_cast<std::size_t>(message.cards_size()) > home::roster_nodes_limit)
-    return fail(Code::malformed, "it sent more cards than a quorum can have nodes");
+    return fail(Code::malformed, "it sent more node cards than a quorum can have nodes (" +
+                                     std::to_string(home::roster_nodes_limit) + ")");
   QUORATE_TRY(out.cards, wire::decode(message.cards()));
   out.refresh_every_s = message.refresh_every_s();
   for (const wire::v1::Waiting& waiting : message.waiting()) {
@@ -181,15 +183,16 @@ Result<AccessConstraints> decode(const wire::v1::AccessTerms& message) {
   out.list_number = message.list_number();
   out.bundle_version = message.bundle_version();
   if (!out.list.empty() && !encoding::is_name(out.list)) {
-    return Unexpected(malformed("a list with an invalid name"));
+    return Unexpected(malformed("a revocation list with an invalid name"));
   }
   const ByteView bundle = wire::view(message.bundle());
   if (bundle.size() != (out.bundle_version > 0 ? sizeof(encoding::Hash) : 0)) {
-    return Unexpected(malformed("a bundle with an invalid hash"));
+    return Unexpected(malformed("a trust bundle with an invalid hash"));
   }
   out.bundle_sha256 = to_hex(bundle);
   if (message.profiles_size() > max_profiles) {
-    return Unexpected(malformed("more profiles than a node can have"));
+    return Unexpected(
+        malformed("more profiles than a node can have (" + std::to_string(max_profiles) + ")"));
   }
   for (const wire::v1::AccessProfile& profile : message.profiles()) {
     QUORATE_TRY(AccessProfile read, read_profile(profile));

@@ -193,8 +193,9 @@ Status Coordinator::keep(Identifier node_id, Node& node, const Fresh& fresh) {
   if (!node.pairs.empty() && node.pairs.front().boot != fresh.boot) node.pairs.clear();
   for (const frost::EncodedCommitment& commitment : fresh.pairs) {
     if (commitment.signer != node_id) {
-      return fail(Code::malformed,
-                  "sent commitments of participant " + std::to_string(commitment.signer.number()));
+      return fail(Code::malformed, "sent commitments of participant " +
+                                       std::to_string(commitment.signer.number()) +
+                                       " instead of its own");
     }
     const bool is_duplicate = std::ranges::any_of(node.pairs, [&](const CachedCommitment& pair) {
       return pair.commitment.hiding == commitment.hiding;

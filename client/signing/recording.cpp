@@ -180,7 +180,10 @@ constexpr std::size_t longest_bytes = std::size_t{2} * 1024 * 1024;
 Result<Identifier> read_node(encoding::Reader& in) {
   QUORATE_TRY(const std::uint16_t number, in.u16("node"));
   const Result<Identifier> node = Identifier::make(number);
-  if (!node) return fail(Code::malformed, "a recording with the participant 0");
+  if (!node)
+    return fail(
+        Code::malformed,
+        "the recording is damaged: it names participant 0, and participants are numbered from 1");
   return *node;
 }
 
@@ -218,7 +221,9 @@ Result<Event> read_start(encoding::Reader& in) {
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const Identifier node_id, read_node(in));
     if (!event.cached.empty() && !(event.cached.rbegin()->first < node_id)) {
-      return fail(Code::malformed, "cached pairs that are not ascending");
+      return fail(Code::malformed,
+                  "the recording is damaged: its cached commitments are not in ascending order of "
+                  "participant");
     }
     QUORATE_TRY(const frost::EncodedCommitment commitment, read_commitment(in));
     QUORATE_TRY(const signing::Boot boot, in.array<16>("boot"));
@@ -304,7 +309,9 @@ Result<Event> read_event(encoding::Reader& in) {
     case EventTag::tick: return Event(signing::Tick{});
     case EventTag::deadline: return Event(signing::Deadline{});
   }
-  return fail(Code::malformed, "an event of a kind that this release does not know");
+  return fail(Code::malformed,
+              "the recording has an event of a kind that this release does not know; replay it "
+              "with the release that recorded it");
 }
 
 Status read_names(encoding::Reader& in, signing::Task& task) {
@@ -312,7 +319,9 @@ Status read_names(encoding::Reader& in, signing::Task& task) {
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const Identifier node_id, read_node(in));
     if (!task.names.empty() && !(task.names.rbegin()->first < node_id)) {
-      return fail(Code::malformed, "names that are not ascending");
+      return fail(
+          Code::malformed,
+          "the recording is damaged: its node names are not in ascending order of participant");
     }
     QUORATE_TRY(std::string name, read_text(in, "name"));
     task.names.emplace(node_id, std::move(name));
@@ -325,7 +334,8 @@ Status read_blamed(encoding::Reader& in, signing::Task& task) {
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const Identifier node_id, read_node(in));
     if (!task.blamed.empty() && !(*task.blamed.rbegin() < node_id)) {
-      return fail(Code::malformed, "blamed members that are not ascending");
+      return fail(Code::malformed,
+                  "the recording is damaged: its blamed members are not in ascending order");
     }
     task.blamed.insert(node_id);
   }
@@ -339,12 +349,16 @@ Status read_latencies(encoding::Reader& in, const signing::Task& task,
   const std::vector<ceremony::Member>& members = task.record.members.members;
   QUORATE_TRY(const std::uint16_t count, in.count(max_members, "latencies"));
   if (count != members.size())
-    return fail(Code::malformed, "latencies that do not match the members");
+    return fail(Code::malformed, "the recording is damaged: it has latencies for " +
+                                     std::to_string(count) + " members, and the root has " +
+                                     std::to_string(members.size()));
   for (const ceremony::Member& member : members) {
     QUORATE_TRY(const std::uint8_t is_silent, in.u8("silent"));
     QUORATE_TRY(const std::uint16_t answers, in.count(signing::remembered_answers, "latencies"));
     if (is_silent > 1 || (is_silent == 1 && answers == 0)) {
-      return fail(Code::malformed, "an invalid silent flag, or a silent member without latencies");
+      return fail(Code::malformed,
+                  "the recording is damaged: a member has an invalid silent flag, or is marked "
+                  "silent without latencies");
     }
     for (std::uint16_t i = 0; i < answers; ++i) {
       QUORATE_TRY(const std::uint64_t latency_ms, in.u64("latency"));
@@ -407,14 +421,17 @@ Result<RecordedTask> decode_task(ByteView bytes) {
   QUORATE_TRY(task.hedge.min_ms, in.u64("hedge"));
   QUORATE_TRY(task.hedge.max_ms, in.u64("hedge"));
   if (task.hedge.min_ms > task.hedge.max_ms) {
-    return fail(Code::malformed, "a hedge delay whose minimum exceeds its maximum");
+    return fail(Code::malformed,
+                "the recording is damaged: its minimum hedge delay exceeds the maximum");
   }
   QUORATE_CHECK(read_blamed(in, task));
   signing::Latencies latencies;
   QUORATE_CHECK(read_latencies(in, task, latencies));
   if (!task.record.signs_in_sessions()) {
     QUORATE_TRY(const std::uint8_t everybody, in.u8("everybody"));
-    if (everybody > 1) return fail(Code::malformed, "everybody: expected 0 or 1");
+    if (everybody > 1)
+      return fail(Code::malformed,
+                  "the recording is damaged: its flag for calling all signers is neither 0 nor 1");
     task.calls_all_signers = everybody == 1;
   }
   QUORATE_CHECK(in.finish("the task"));

@@ -218,8 +218,9 @@ Result<Printed> run_check(const CheckOptions& options) {
     if (out.exit == 0) out.exit = static_cast<int>(checked.exit);
   }
   if (roots.empty())
-    return fail(Code::configuration,
-                "every root of the profile " + profile->name + " has `leave_by`");
+    return fail(Code::configuration, "every root of the profile " + profile->name +
+                                         " has `leave_by` in acme.toml, so none of them takes new "
+                                         "orders; add a root without it to the profile");
   out.json =
       nlohmann::json{{"name", printable(options.name)}, {"ok", out.exit == 0}, {"roots", roots}}
           .dump();

@@ -135,7 +135,9 @@ Status QuorumLinks::begin(Waiting waiting) {
     if (const rpc::Link* link = link_to(*quick_, node)) witnesses.insert(link->node().identity);
   }
   if (root == roots_.end() || witnesses.empty())
-    return fail(Code::unknown_root, "it no longer knows the root or the validating nodes");
+    return fail(Code::unknown_root,
+                "the front end no longer knows the order's root, or any of the nodes that "
+                "validated the order");
   const ceremony::EpochRecord& record = root->second.record;
   auto signing = std::make_unique<rpc::Signing>(*quick_, record, std::move(witnesses));
   signing::Task task{record, quorum_, signing->names(), call.request_id,

@@ -291,7 +291,7 @@ const Login* Logins::find(std::uint64_t id, const std::string& browser, Moment n
     logins_.erase(found);
     return nullptr;
   }
-  fail_with(login, Failure{Code::timed_out, "this took too long"}, now);
+  fail_with(login, Failure{Code::timed_out, "the login took too long to complete"}, now);
   return &login;
 }
 

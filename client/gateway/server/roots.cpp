@@ -71,7 +71,9 @@ Result<Choice> choose_profile(const Params& params, const attest::Found& found,
   }
   if (best) return *std::move(best);
   if (!params.refused_profiles.empty())
-    return fail(Code::profile_unknown, "no other profile allows " + target.resource);
+    return fail(Code::profile_unknown,
+                "the nodes refused the profiles tried so far, and no other profile allows " +
+                    target.resource);
   const Result<attest::AgreedConstraints> constraints =
       attest::terms_of(found, settings.login.profile);
   if (!constraints && !found.missing.empty()) return Unexpected(found.missing.begin()->second);

@@ -359,7 +359,8 @@ Result<SshdFindings> open_doors(const SshdReport& report, const SshdCommand& com
   Settings settings = read_settings(report.settings);
   for (const char* key : {"pubkeyauthentication", "authenticationmethods", "authorizedkeysfile"}) {
     if (!settings.contains(key)) {
-      return fail(Code::malformed, std::string("`sshd -T` does not name `") + key + "`");
+      return fail(Code::malformed,
+                  std::string("the output of `sshd -T` lacks the setting `") + key + "`");
     }
   }
   return Reader(std::move(settings), command).read(report);

@@ -259,8 +259,8 @@ Unexpected<Error> in_hardware(std::string_view description) {
 
 Unexpected<Error> too_costly(std::string_view command) {
   return fail(Code::too_large,
-              "trying a passphrase on this key would take absurd time or memory: if the file is "
-              "not damaged, save it with the usual costs by `" +
+              "trying a passphrase on this key would take too much time or memory: if the file is "
+              "not damaged, save it with default KDF settings by `" +
                   std::string(command) + "`");
 }
 

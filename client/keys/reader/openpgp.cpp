@@ -147,7 +147,7 @@ Result<KeyParts> numbers_in(ByteView packet) {
   QUORATE_TRY(ByteView seed, next_mpi(in));
   while (seed.size() > 32 && seed.front() == 0) seed = seed.subspan(1);
   if (protection != 0 || point.size() != 33 || seed.size() > 32) {
-    return fail(Code::malformed, "its numbers are not those of Ed25519");
+    return fail(Code::malformed, "the OpenPGP key packet does not hold a valid Ed25519 key");
   }
   return KeyParts{seed, point.subspan(1)};
 }
@@ -167,7 +167,8 @@ Result<Wiped> rsa_numbers_of(ByteView packet) {
   std::uint8_t* end = numbers.writable().data();
   for (const ByteView number : {modulus, exponent, p, q}) {
     if (protection != 0 || number.size() > rsa_number_size)
-      return fail(Code::malformed, "its numbers are not those of RSA");
+      return fail(Code::malformed,
+                  "the OpenPGP key packet does not hold an RSA key of a supported size");
     end += rsa_number_size;
     std::copy_backward(number.begin(), number.end(), end);
   }
@@ -229,7 +230,7 @@ struct Export {
 Result<Export> open_export(ByteView bytes, std::string_view choice) {
   rnp_ffi_t ring = nullptr;
   if (rnp_ffi_create(&ring, "GPG", "GPG") != RNP_SUCCESS) {
-    return fail(Code::tool_failed, "librnp does not start");
+    return fail(Code::tool_failed, "librnp, which reads OpenPGP keys, failed to initialise");
   }
   Export file{decltype(Export::ring)(ring)};
   QUORATE_TRY(file.keys, load_keys(ring, bytes));

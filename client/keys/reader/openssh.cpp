@@ -39,7 +39,9 @@ Result<Container> container_of(ByteView bytes) {
     QUORATE_TRY(container.rounds, costs.u32("the rounds"));
   }
   QUORATE_TRY(const std::uint32_t keys, in.u32("the number of keys"));
-  if (keys != 1) return fail(Code::malformed, "the number of keys is not 1");
+  if (keys != 1)
+    return fail(Code::malformed,
+                "the OpenSSH key file holds " + std::to_string(keys) + " keys instead of one");
   QUORATE_TRY(const ByteView blob, in.string(ssh::no_limit, "the public key"));
   ssh::Reader fields(blob);
   QUORATE_TRY(container.type, fields.text(64, "the type"));

@@ -173,7 +173,7 @@ Result<Wiped> rsa_numbers_in(ByteView der) {
     EVP_PKEY_get_bn_param(key.get(), name, &found);
     const Owned<BIGNUM, BN_clear_free> number(found);
     if (!number || BN_bn2binpad(number.get(), out, rsa_number_size) < 0)
-      return damaged("a number is missing, or far too long");
+      return damaged("an RSA parameter is missing, or far too long");
     out += rsa_number_size;
   }
   return numbers;

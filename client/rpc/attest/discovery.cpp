@@ -269,7 +269,8 @@ void Discovery::conclude() {
   Found found;
   for (const attestation::Root& root : policy_.roots()) {
     if (root.trust.type != Type::ed25519 && root.trust.type != Type::node) continue;
-    Error error{Code::unknown_root, "none of the quorums that are asked has this root"};
+    Error error{Code::unknown_root,
+                "none of the quorums that were contacted has this root of the policy"};
     bool has_seat = false;
     for (const auto& query : asked_) {
       auto source = source_in({*query->home, query->updated->answers, query->updated->roots},

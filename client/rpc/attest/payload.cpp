@@ -38,7 +38,7 @@ Result<Bytes> canonical_of(const json& payload) {
   try {
     return bytes_from(payload.dump());
   } catch (const json::exception&) {
-    return fail(Code::malformed, "the statement would hold text that is not UTF-8");
+    return fail(Code::malformed, "a value given for the access statement is not valid UTF-8");
   }
 }
 
@@ -75,7 +75,7 @@ Result<Bytes> compose(const Params& params, const AgreedConstraints& constraints
   if (params.nonce) payload["nonce"] = *params.nonce;
   QUORATE_TRY(Bytes bytes, canonical_of(payload));
   if (bytes.size() > statement::payload_limit) {
-    return fail(Code::too_large, "the statement is longer than 16 KiB");
+    return fail(Code::too_large, "the access statement is longer than 16 KiB");
   }
   QUORATE_CHECK(statement::parse_access(bytes));
   return bytes;

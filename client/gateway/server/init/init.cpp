@@ -195,7 +195,9 @@ class Init {
       request_.sites.push_back(site);
     }
     if (std::ranges::count_if(request_.sites, &attestation::Site::is_ssh) > 1)
-      return usage("a gateway protects only the sshd of its own machine");
+      return usage(
+          "a gateway protects only the sshd of its own machine, so at most one --site can be an "
+          "SSH site");
     QUORATE_CHECK(policy::check_gateway(setup_.name, request_));
     if (!options_.secret_file.empty()) {
       QUORATE_TRY(secret_, login::read_client_secret(options_.secret_file));
