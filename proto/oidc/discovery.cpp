@@ -62,7 +62,7 @@ Status check_authority(std::string_view authority) {
   std::string_view port;
   if (authority.starts_with('[')) {
     const std::size_t end = authority.find(']');
-    if (end == std::string_view::npos) return wrong("has an unclosed [");
+    if (end == std::string_view::npos) return wrong("has a `[` without a closing `]` in its host");
     host = authority.substr(1, end - 1);
     port = authority.substr(end + 1);
     if (host.empty() || !std::all_of(host.begin(), host.end(), is_of_address)) {
@@ -73,7 +73,7 @@ Status check_authority(std::string_view authority) {
     host = authority.substr(0, colon);
     port = authority.substr(colon);
     if (host.empty() || !is_made_of(host, Letters::any_case, ".-")) {
-      return wrong("names no host (and may have no user in it)");
+      return wrong("must name a valid host, without a user name");
     }
   }
   if (port.empty()) return Done{};

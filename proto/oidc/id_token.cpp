@@ -98,7 +98,8 @@ void add_left_out(const json& claims, Token& token) {
 
 Status read_header(const json& header, Token& token) {
   for (const char* name : forbidden) {
-    if (header.contains(name)) return invalid("its header has `" + std::string(name) + "`");
+    if (header.contains(name))
+      return invalid("its header has `" + std::string(name) + "`, which is not allowed");
   }
   QUORATE_TRY(const auto type, text_of_member(header, "typ"));
   // It is a media type: RFC 7515, section 4.1.9.
@@ -114,7 +115,8 @@ Status read_header(const json& header, Token& token) {
   token.algorithm = *known;
   QUORATE_TRY(token.key_id, text_of_member(header, "kid"));
   if (token.key_id && (token.key_id->empty() || token.key_id->size() > max_name_length))
-    return invalid("its `kid` names no key");
+    return invalid("its `kid` is empty or longer than " + std::to_string(max_name_length) +
+                   " characters");
   return Done{};
 }
 

@@ -136,7 +136,10 @@ Result<Returned> parse_return(std::string_view query) {
   const bool is_short = std::ranges::all_of(
       fields, [](const auto& entry) { return entry.second.size() <= max_value_length; });
   if (!is_short || out.state.empty() || out.code.empty() == out.error.empty()) {
-    return fail(Code::malformed, "this is not a valid response from an identity provider");
+    return fail(Code::malformed,
+                "the identity provider's redirect is not valid: it needs `state` and either `code` "
+                "or `error`, and no value above " +
+                    std::to_string(max_value_length) + " bytes");
   }
   return out;
 }
@@ -144,7 +147,9 @@ Result<Returned> parse_return(std::string_view query) {
 Result<std::string> code_of(const Returned& returned, const std::string& issuer,
                             bool names_itself) {
   if (returned.issuer ? *returned.issuer != issuer : names_itself)
-    return fail(Code::token_issuer, "the browser came back from another provider than " + issuer);
+    return fail(
+        Code::token_issuer,
+        "the login redirect has no `iss`, or one that is not the expected provider " + issuer);
   if (!returned.error.empty())
     return fail(Code::token_invalid,
                 "the provider refused: " + format_error(returned.error, returned.description));

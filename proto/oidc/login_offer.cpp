@@ -79,10 +79,14 @@ wire::Login what_a_threshold_allows(const Alike& alike) {
 
 Result<std::string> filled(const std::string& rule, const statement::Identity& identity) {
   const std::optional<statement::Template> parsed = statement::Template::parse(rule);
-  if (!parsed) return fail(Code::token_invalid, "the nodes ask for the name " + printable(rule));
+  if (!parsed)
+    return fail(Code::token_invalid,
+                "the nodes' login profile has a name template that this release can't parse: " +
+                    printable(rule));
   if (parsed->has(statement::Template::Placeholder::person) && identity.person.empty()) {
     return fail(Code::token_invalid,
-                "the profile for logins has {person}, and the nodes know no name for you");
+                "the login profile uses {person}, but too few nodes know this client by the same "
+                "person's name");
   }
   Result<std::string> text = parsed->fill(identity);
   if (!text) return fail(Code::token_invalid, text.error().message);
@@ -143,8 +147,10 @@ Result<Names> names_for(const wire::Login& offer, std::string_view token, const 
     QUORATE_TRY(names.principal, filled(offer.principal, with_lower_case_address(identity)));
   }
   if (!ssh::is_principal(names.principal, ssh::CertificateType::user))
-    return fail(Code::token_invalid,
-                "`" + printable(names.principal) + "` has characters that no account may have");
+    return fail(Code::token_invalid, "the login's principal `" + printable(names.principal) +
+                                         "` is not valid: it must be 1 to " +
+                                         std::to_string(ssh::principal_limit) +
+                                         " characters of A-Za-z0-9._@:+-");
   if (offer.key_id.empty()) return Names{names.principal, names.principal};
   QUORATE_TRY(names.key_id, filled(offer.key_id, identity));
   return names;

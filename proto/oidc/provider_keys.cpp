@@ -72,7 +72,8 @@ std::vector<const Issuer*> Providers::issuers() const {
 std::string Providers::unknown_key_reason(const Issuer& issuer,
                                           const std::optional<std::string>& key_id) const {
   const Provider& provider = providers_[place_of(issuer)];
-  return provider.keys ? provider.keys->failure_reason(key_id) : "none was fetched yet";
+  return provider.keys ? provider.keys->failure_reason(key_id)
+                       : "none of the provider's signing keys has been fetched yet";
 }
 
 const jose::PublicKey* Providers::find(const Issuer& issuer,
@@ -212,7 +213,9 @@ const jose::PublicKey* KeySet::find(const std::optional<std::string>& id,
 }
 
 std::string KeySet::failure_reason(const std::optional<std::string>& id) const {
-  if (!id) return "the token names no key, and none or several match";
+  if (!id)
+    return "the token has no `kid`, and the provider does not have exactly one key that fits its "
+           "`alg`";
   for (const Skipped& skipped : broken_) {
     if (skipped.id == *id) return "the key " + shown(*id) + " can't be used: " + skipped.why;
   }

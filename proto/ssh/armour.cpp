@@ -35,7 +35,8 @@ bool is_one_line(std::string_view text) {
 }
 
 Unexpected<Error> larger_than(std::size_t limit) {
-  return fail(Code::too_large, "the text holds more than " + std::to_string(limit) + " bytes");
+  return fail(Code::too_large, "the base64 text decodes to more than the limit of " +
+                                   std::to_string(limit) + " bytes");
 }
 
 }  // namespace
@@ -68,7 +69,7 @@ Result<Bytes> from_base64(std::string_view text) {
   const std::size_t last = text.size() / 4 - std::min<std::size_t>(text.size() / 4, 1);
   if (written < 0 || 4 * size != 3 * text.size() || text.find('=') < 4 * last ||
       to_base64(ByteView(bytes).subspan(3 * last)) != text.substr(4 * last)) {
-    return fail(Code::malformed, "not base64 with padding");
+    return fail(Code::malformed, "the text is not valid base64 with padding");
   }
   return bytes;
 }
@@ -136,7 +137,7 @@ Result<Line> from_line(std::string_view text, std::size_t limit) {
   }
   const std::size_t after_type = text.find(' ');
   if (after_type == std::string_view::npos) {
-    return fail(Code::malformed, "expected a type, a blank, and base64");
+    return fail(Code::malformed, "expected an OpenSSH key line: the key type, a space, and base64");
   }
   const std::string_view type = text.substr(0, after_type);
   std::string_view encoded = text.substr(after_type + 1);

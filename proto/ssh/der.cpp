@@ -9,24 +9,26 @@ namespace quorate::der {
 namespace {
 
 Unexpected<Error> not_der(const std::string& problem) {
-  return fail(Code::malformed, "the DER: " + problem);
+  return fail(Code::malformed, "malformed DER: " + problem);
 }
 
 }  // namespace
 
 Result<ByteView> Reader::value(Tag tag) {
-  if (rest_.size() < 2 || !is_at(tag)) return not_der("an unexpected type");
+  if (rest_.size() < 2 || !is_at(tag))
+    return not_der("a value is missing or has an unexpected tag");
   std::size_t size = rest_[1];
   std::size_t header = 2;
   if (size >= 0x80) {
     const std::size_t octets = size & 0x7f;
-    if (octets < 1 || octets > 3 || rest_.size() < 2 + octets) return not_der("a bad length");
+    if (octets < 1 || octets > 3 || rest_.size() < 2 + octets)
+      return not_der("a length is indefinite, truncated or longer than 3 bytes");
     size = 0;
     for (std::size_t i = 0; i < octets; ++i) size = size << 8 | rest_[2 + i];
     header += octets;
     if (size < 0x80 || rest_[2] == 0) return not_der("a length that is not minimally encoded");
   }
-  if (rest_.size() - header < size) return not_der("it ends early");
+  if (rest_.size() - header < size) return not_der("a value runs past the end of the data");
   const ByteView out = rest_.subspan(header, size);
   rest_ = rest_.subspan(header + size);
   return out;
@@ -114,7 +116,8 @@ Result<PublicKey> key_of_spki(ByteView der) {
   QUORATE_TRY(ByteView bits, parts.value(der::Tag::bit_string));
   QUORATE_CHECK(parts.finish());
   if (bits.empty() || bits[0] != 0)
-    return fail(Code::malformed, "the DER: the key is not a whole number of bytes");
+    return fail(Code::malformed,
+                "malformed public key: its BIT STRING is not a whole number of bytes");
   bits = bits.subspan(1);
   if (is_same(algorithm, rsa_algorithm)) {
     QUORATE_TRY(const Bytes blob, rsa_blob(bits));

@@ -63,7 +63,10 @@ Status add_certificates(Reader in, Krl& to) {
         QUORATE_TRY(std::string key_id, list.text(no_limit, "a key id"));
         root->key_ids.insert(std::move(key_id));
       } else {
-        return fail(Code::malformed, "the KRL has a subsection that Quorate never writes");
+        return fail(Code::malformed,
+                    "the KRL was not written by Quorate: it has a certificate subsection of the "
+                    "unsupported type " +
+                        std::to_string(type));
       }
     }
   }
@@ -84,7 +87,9 @@ Status add_sections(ByteView krl, Krl& to) {
       QUORATE_TRY(const ByteView bytes, list.string(no_limit, "a key's hash"));
       ByteArray<32> digest;
       if (type != sha256_of_keys || bytes.size() != digest.size())
-        return fail(Code::malformed, "the KRL has a section that Quorate never writes");
+        return fail(Code::malformed, "the KRL was not written by Quorate: its section of type " +
+                                         std::to_string(type) +
+                                         " is not a list of SHA-256 key hashes");
       std::ranges::copy(bytes, digest.begin());
       to.keys.insert(digest);
     }

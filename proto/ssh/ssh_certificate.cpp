@@ -143,13 +143,15 @@ Result<CertificateKind> read_kind(Reader& reader) {
   for (const CertificateKind& known : certificate_kinds) {
     if (known.name == text_of(name)) return known;
   }
-  return fail(Code::key_not_allowed, "not a certificate for a key of a kind that we accept");
+  return fail(Code::key_not_allowed,
+              "this is not an SSH certificate for an Ed25519, ECDSA, RSA or FIDO key");
 }
 
 Result<PublicKey> read_ca(Reader& reader) {
   QUORATE_TRY(const ByteView blob, reader.string(public_blob_limit, "the CA's key"));
   QUORATE_TRY(PublicKey ca, PublicKey::parse(blob));
-  if (is_fido(ca.kind())) return fail(Code::key_not_allowed, "a FIDO key can't be a CA here");
+  if (is_fido(ca.kind()))
+    return fail(Code::key_not_allowed, "unsupported SSH certificate: its CA key is a FIDO key");
   return ca;
 }
 
@@ -218,7 +220,8 @@ Unexpected<Error> malformed(std::string message) {
 
 Status check_count(std::size_t count, std::size_t limit, std::string_view subject) {
   if (count > limit) {
-    return fail(Code::too_large, std::to_string(count) + " " + std::string(subject) + ", at most " +
+    return fail(Code::too_large, "the SSH certificate has " + std::to_string(count) + " " +
+                                     std::string(subject) + ", but may have at most " +
                                      std::to_string(limit));
   }
   return Done{};
@@ -227,7 +230,7 @@ Status check_count(std::size_t count, std::size_t limit, std::string_view subjec
 Status check_text(std::string_view text, std::size_t limit, std::string_view subject) {
   if (text.size() > limit) {
     return fail(Code::too_large, std::string(subject) + " has " + std::to_string(text.size()) +
-                                     " characters, at most " + std::to_string(limit));
+                                     " characters, but may have at most " + std::to_string(limit));
   }
   if (!is_printable(text)) {
     return malformed(std::string(subject) + " must be printable ASCII");
@@ -380,7 +383,8 @@ Bytes certificate(ByteView to_be_signed, ByteView signature_blob) {
 Result<ParsedCertificate> ParsedCertificate::parse(ByteView blob) {
   if (blob.size() > certificate_limit) {
     return fail(Code::too_large, "the certificate has " + std::to_string(blob.size()) +
-                                     " bytes, at most " + std::to_string(certificate_limit));
+                                     " bytes, but may have at most " +
+                                     std::to_string(certificate_limit));
   }
   Reader reader(blob);
   QUORATE_TRY(ParsedCertificate parsed, read(reader));
@@ -441,7 +445,7 @@ Status check_form(const CertificateFields& fields) {
   // Only the layout: check_rules() tests the key's numbers, which takes far longer.
   if (const auto subject = read_key_fields(fields.subject);
       !subject && subject.error().code != Code::key_not_allowed) {
-    return fail(subject.error().code, "the subject: " + subject.error().message);
+    return fail(subject.error().code, "the key to be certified: " + subject.error().message);
   }
   QUORATE_CHECK(check_name(fields.key_id, key_id_limit, "the key id"));
   QUORATE_CHECK(check_principals(fields.principals, fields.type));
@@ -456,10 +460,13 @@ Status check_form(const CertificateFields& fields) {
 
 Status check_rules(const CertificateFields& fields, const PublicKey& ca) {
   if (fields.subject == ca.blob()) {
-    return fail(Code::subject_is_ca_key, "the subject's key is the key that would sign");
+    return fail(
+        Code::subject_is_ca_key,
+        "the key to be certified is the CA's own key; pass the user's or host's public key");
   }
   if (fields.valid_after >= fields.valid_before) {
-    return fail(Code::validity_not_allowed, "valid_after must be before valid_before");
+    return fail(Code::validity_not_allowed,
+                "the SSH certificate's valid_after must be before valid_before");
   }
   QUORATE_TRY(const PublicKey subject, PublicKey::parse(fields.subject));
   for (const Option& option : fields.critical) {

@@ -279,7 +279,8 @@ const Curve& curve_of(KeyKind kind) {
 Result<KeyFields> read_key_fields(ByteView blob) {
   if (blob.size() > public_blob_limit) {
     return fail(Code::too_large, "the public key has " + std::to_string(blob.size()) +
-                                     " bytes, at most " + std::to_string(public_blob_limit));
+                                     " bytes, but may have at most " +
+                                     std::to_string(public_blob_limit));
   }
   Reader reader(blob);
   QUORATE_TRY(const ByteView type, reader.string(no_limit, "the key's type"));

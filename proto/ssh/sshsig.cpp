@@ -40,7 +40,8 @@ Unexpected<Error> no_form(Error error) {
 }
 
 Unexpected<Error> larger_than_limit() {
-  return fail(Code::too_large, "more than " + std::to_string(sshsig_limit) + " bytes");
+  return fail(Code::too_large,
+              "the signature has more than " + std::to_string(sshsig_limit) + " bytes");
 }
 
 Result<Bytes> read_up_to_key(Reader& reader) {

@@ -81,7 +81,9 @@ Result<element> parse_canonical(simdjson::dom::parser& parser, ByteView text) {
   const bool has_escapes = input.find('\\') != input.npos;
   if (!form.has_same_order ||
       (has_escapes ? canonical(tree_of(input)) != input : form.size != input.size())) {
-    return fail(Code::malformed, "the JSON is not in its canonical form");
+    return fail(Code::malformed,
+                "the JSON is not in its canonical form: sorted keys, no whitespace and no needless "
+                "escapes");
   }
   return whole;
 }

@@ -54,7 +54,8 @@ Status check_names_and_numbers(std::span<const Entry> entries) {
     const Entry& entry = entries[i];
     if (entry.type == EntryType::policy ? entry.name != policy_name
                                         : !encoding::is_person_name(entry.name))
-      return fail(Code::malformed, "`" + printable(entry.name) + "` is not a name for this entry");
+      return fail(Code::malformed, "`" + printable(entry.name) +
+                                       "` is not a valid name for this type of entry in a change");
     if (i > 0 && entries[i - 1].name >= entry.name)
       return fail(Code::malformed,
                   "the entries of a change must be sorted by name, without duplicates");
@@ -162,7 +163,8 @@ Result<Entries> decode(ByteView payload) {
 
 Status check(std::span<const Entry> entries) {
   if (entries.size() > max_entries)
-    return fail(Code::too_large, "a change may have at most 1,000 entries; make several");
+    return fail(Code::too_large,
+                "a change may have at most 1,000 entries; split it into several changes");
   QUORATE_CHECK(check_names_and_numbers(entries));
   for (const Entry& entry : entries) {
     const std::string name = display_name(entry.name);
@@ -178,7 +180,7 @@ Status check(std::span<const Entry> entries) {
     }
   }
   if (encode(entries).size() <= max_payload_size) return Done{};
-  return fail(Code::too_large, "a change may have at most 760 KiB; make several");
+  return fail(Code::too_large, "a change may have at most 760 KiB; split it into several changes");
 }
 
 bool has_known_form(const Entry& entry) {

@@ -171,7 +171,8 @@ Result<CosignContents> parse_cosign(const Cosign& body) {
   for (const CosignSubject& subject : contents.subjects)
     annotations_size += subject.annotations.size();
   if (annotations_size > max_annotations_size)
-    return fail(Code::too_large, "the annotations may have at most 16 KiB");
+    return fail(Code::too_large,
+                "the annotations of a cosign payload may have at most 16 KiB in total");
   return contents;
 }
 
@@ -187,8 +188,8 @@ Result<Cosign> cosign_body(ByteView message) {
   Cosign body{is_dsse ? Cosign::Form::in_toto : Cosign::Form::simple_signing,
               owned(bytes_of(payload))};
   if (!std::ranges::equal(cosign_message(body), message))
-    return fail(Code::malformed,
-                "it is not a DSSE message of the type " + std::string(in_toto_type));
+    return fail(Code::malformed, "the cosign payload is not a DSSE message of the type " +
+                                     std::string(in_toto_type));
   QUORATE_CHECK(parse_cosign(body));
   return body;
 }

@@ -48,7 +48,9 @@ Result<Gathered> gather(const Request& request) {
         "ACME evidence must be the only evidence, and is only valid for an ordered certificate");
   }
   if (std::none_of(request.evidence.begin(), request.evidence.end(), names_requester)) {
-    return fail(Code::evidence_missing, "the request carries no evidence of who made it");
+    return fail(Code::evidence_missing,
+                "the request carries no evidence of who made it: it has neither a requester's "
+                "signature nor an ID token");
   }
   Gathered out;
   for (std::size_t i = 0; i < request.evidence.size(); ++i) {
@@ -66,7 +68,8 @@ Result<Gathered> gather(const Request& request) {
     } else if (type == oidc_evidence) {
       out.tokens.push_back({i, text_of(data)});
     } else {
-      return fail(Code::evidence_malformed, "unknown evidence type " + std::to_string(type));
+      return fail(Code::evidence_malformed,
+                  "the request has an unknown evidence type " + std::to_string(type));
     }
   }
   return out;
@@ -166,7 +169,8 @@ Status check_bindings(const std::vector<Approver>& approvers, const Request& req
 }  // namespace
 
 Result<TokenFacts> NoTokens::judge(std::string_view /*token*/, std::string_view /*nonce*/) const {
-  return fail(Code::token_issuer, "no identity provider is configured here");
+  return fail(Code::token_issuer,
+              "the request has an ID token, but no identity provider is configured here");
 }
 
 Result<VerifiedEvidence> validate_evidence(const Request& request,

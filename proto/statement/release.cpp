@@ -31,7 +31,9 @@ bool has_narrow_body(const Statement& statement) {
 
 Status check_openpgp_time(const Statement& statement) {
   if (statement.not_before <= UINT32_MAX) return Done{};
-  return fail(Code::validity_not_allowed, "OpenPGP has no times after 2106");
+  return fail(Code::validity_not_allowed,
+              "the request's not_before is after February 2106, the last date that an OpenPGP "
+              "signature can hold; check the requester's clock");
 }
 
 struct TextFormat final : FormatOf<ReleaseText> {
@@ -54,13 +56,15 @@ struct TextFormat final : FormatOf<ReleaseText> {
     QUORATE_TRY(const release::AptRelease apt, release::parse_apt(release_text(statement)));
     if (apt.date > statement.not_before) {
       return fail(Code::validity_not_allowed,
-                  "Date is later than the request: is the clock right where Release was made?");
+                  "the Release file's Date is later than the request; check the clock of the "
+                  "machine that made the file");
     }
     if (apt.valid_until && *apt.valid_until <= apt.date)
-      return fail(Code::validity_not_allowed, "Valid-Until must be after Date");
+      return fail(Code::validity_not_allowed, "the Release file's Valid-Until must be after Date");
     if (apt.field("Signed-By")) {
       return fail(Code::field_not_allowed,
-                  "Signed-By: in a Release it can stop all later updates; name the key in the "
+                  "a Release file must not have Signed-By, which can stop all later updates; name "
+                  "the key in the "
                   "clients' sources instead");
     }
     return Done{};

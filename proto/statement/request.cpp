@@ -57,7 +57,8 @@ Result<Request> decode_request(ByteView request) {
   encoding::Reader in(request);
   QUORATE_TRY(const std::uint8_t version, in.u8("the request's version"));
   if (version != 1) {
-    return fail(Code::malformed, "unknown request version " + std::to_string(version));
+    return fail(Code::malformed, "unknown request version " + std::to_string(version) +
+                                     ": the request is damaged, or was made by a newer release");
   }
   QUORATE_TRY(const ByteView statement, in.blob(largest_statement, "the statement"));
   if (request.size() > request_size_limit(statement))
@@ -99,8 +100,9 @@ Bytes encode(const Request& request) {
 
 Status add_evidence(Request& request, Evidence evidence) {
   if (evidence.data.size() > data_limit(evidence.type)) {
-    return fail(Code::too_large, "this evidence may have at most " +
-                                     std::to_string(data_limit(evidence.type)) + " bytes");
+    return fail(Code::too_large,
+                "a signature or token that is added to the request may have at most " +
+                    std::to_string(data_limit(evidence.type)) + " bytes");
   }
   QUORATE_CHECK(check_evidence_times(evidence));
   const auto position =
@@ -108,7 +110,7 @@ Status add_evidence(Request& request, Evidence evidence) {
   if (position != request.evidence.end() && *position == evidence) return Done{};
   if (request.evidence.size() == evidence_limit) {
     return fail(Code::too_large, "a request may hold at most " + std::to_string(evidence_limit) +
-                                     " pieces of evidence");
+                                     " pieces of evidence (signatures, tokens and approvals)");
   }
   const std::size_t limit = request_size_limit(request.statement);
   if (encoded_size(request) + 1 + 4 + evidence.data.size() > limit) return too_large(limit);
@@ -155,8 +157,8 @@ Result<Approval> decode_approval(ByteView approval) {
   QUORATE_TRY(out.request_id, in.array<32>("the request id"));
   QUORATE_TRY(out.root_id, in.array<32>("the root id"));
   QUORATE_TRY(out.time, in.u64("the approval's time"));
-  QUORATE_TRY(out.expires, in.u64("the approval's end"));
-  QUORATE_TRY(out.shown, in.array<32>("what was shown"));
+  QUORATE_TRY(out.expires, in.u64("the approval's expiry"));
+  QUORATE_TRY(out.shown, in.array<32>("the hash of what the approver was shown"));
   if (out.time > last_second || out.expires > last_second) {
     return fail(Code::malformed, "the approval's time is after the year 9999");
   }

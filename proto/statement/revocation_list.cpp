@@ -192,8 +192,9 @@ Result<RevocationContents> parse_named_list(ByteView payload, std::uint64_t numb
                                             const Hash& document) {
   QUORATE_TRY(RevocationContents contents, parse_revocation(payload));
   if (contents.number == number && list_document(payload) == document) return contents;
-  return fail(Code::field_not_allowed, "the revocation list " + std::to_string(contents.number) +
-                                           " is not the one that the statement names");
+  return fail(Code::field_not_allowed,
+              "the revocation list " + std::to_string(contents.number) +
+                  " is not the one that the KRL or CRL request names: its number or hash differs");
 }
 
 std::optional<PackedSerial> PackedSerial::of(ByteView serial) {
@@ -272,8 +273,10 @@ std::vector<BatchName> batches_named(const RevocationContents& list) {
 }
 
 Unexpected<Error> missing_batch(const Hash& hash) {
-  return fail(Code::batch_missing, "the revocation list names the batch " + to_hex(hash) +
-                                       ", which is not here: `quorate revoke --renew` brings it");
+  return fail(
+      Code::batch_missing,
+      "the revocation list names the batch " + to_hex(hash) +
+          ", which is missing here; run `quorate revoke --renew` in the home that made the batch");
 }
 
 bool is_clock_mark(const RevocationEntry& entry) {

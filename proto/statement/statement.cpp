@@ -42,7 +42,8 @@ Result<Statement> read_layout(ByteView statement) {
   Reader in(statement);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version"));
   if (version != 1) {
-    return fail(Code::malformed, "unknown statement version " + std::to_string(version));
+    return fail(Code::malformed, "unknown statement version " + std::to_string(version) +
+                                     ": the request is damaged, or was made by a newer release");
   }
   Statement out{};
   QUORATE_TRY(out.kind, read_kind(in, statement.size()));
@@ -107,11 +108,11 @@ std::string_view title(Kind kind) {
 Result<Statement> parse(ByteView statement) {
   QUORATE_TRY(Statement out, read_layout(statement));
   if (out.not_before > last_second || out.not_after > last_second) {
-    return fail(Code::malformed, "invalid request: the window ends after the year 9999");
+    return fail(Code::malformed, "invalid request: not_before or not_after is after the year 9999");
   }
   if (out.not_before >= out.not_after) {
     return fail(Code::malformed,
-                "the validity window is empty: not_before must be below not_after");
+                "the request's validity window is empty: not_before must be before not_after");
   }
   if (out.chosen && (out.chosen->serial == 0 || out.chosen->serial > last_chosen_serial)) {
     return fail(Code::malformed,
@@ -160,7 +161,8 @@ Status check_lifetime(const Statement& statement) {
 Status check_backdating(std::uint64_t valid_after, const Statement& statement) {
   if (!is_backdated_too_far(valid_after, statement.not_before)) return Done{};
   return fail(Code::validity_not_allowed,
-              "valid_after is more than 300 s before the statement's not_before");
+              "the certificate is backdated too far: valid_after is more than 300 s before the "
+              "statement's not_before");
 }
 
 Status check_fields(const Statement& statement, const ssh::PublicKey& root) {
@@ -243,7 +245,8 @@ Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& roo
 
 Unexpected<Error> list_is_missing() {
   return fail(Code::field_not_allowed,
-              "a KRL or CRL is built from its revocation list, which is not here");
+              "the KRL or CRL can't be built: the revocation list that the request names is not "
+              "available here");
 }
 
 std::string token_nonce(const Statement& statement) {

@@ -118,7 +118,9 @@ class Rule::Parser {
 };
 
 Result<Rule> Rule::parse(std::string_view text) {
-  if (text.size() > rule_length_limit) return fail(Code::too_large, "the rule is too long");
+  if (text.size() > rule_length_limit)
+    return fail(Code::too_large, "the rule is too long: it may have at most " +
+                                     std::to_string(rule_length_limit) + " bytes");
   return Parser(text).whole();
 }
 

@@ -47,8 +47,8 @@ Status read_members(JsonFields& fields, TrustRoot& root) {
     root.members.push_back(identity);
   }
   if (root.threshold < 1 || root.threshold > root.members.size()) {
-    return fail(Code::malformed,
-                "the root " + root.name + " needs a t between 1 and its number of members");
+    return fail(Code::malformed, "the root " + root.name +
+                                     " needs a threshold `t` between 1 and its number of members");
   }
   return Done{};
 }
@@ -94,7 +94,9 @@ Status read_roots(JsonFields& fields, BundleContents& out) {
     const bool is_new =
         root.key ? keys.insert(root.key->blob()).second : issuers.insert(root.issuer).second;
     if (!is_new) {
-      return fail(Code::malformed, "the root " + root.name + " has the key of another one");
+      return fail(Code::malformed,
+                  "the root " + root.name +
+                      " has the same key or issuer as another root of the trust bundle");
     }
     out.roots.push_back(std::move(root));
   }
@@ -108,7 +110,8 @@ Status read_rules(JsonFields& fields, BundleContents& out) {
   QUORATE_TRY(out.update, Rule::parse(update));
   for (const std::string& name : out.update.names()) {
     if (out.find(name) == nullptr) {
-      return fail(Code::malformed, "the rule names " + name + ", which is not one of the roots");
+      return fail(Code::malformed, "the trust bundle's update rule names " + name +
+                                       ", which is not one of the roots");
     }
   }
   return Done{};
@@ -121,7 +124,9 @@ Status read_revocation(JsonFields& fields, BundleContents& out) {
   QUORATE_CHECK(revocation.finish());
   const TrustRoot* root = out.find(out.revocation_root);
   if (root == nullptr || !root->root_id()) {
-    return fail(Code::malformed, "revocation.root must be one of the roots, ed25519 or rsa");
+    return fail(
+        Code::malformed,
+        "revocation.root must name one of the trust bundle's roots, of type ed25519 or rsa");
   }
   return Done{};
 }
@@ -178,7 +183,7 @@ Result<BundleContents> parse_bundle(ByteView payload) {
   if (out.version == 0)
     return fail(Code::malformed, "the trust bundle has version 0, but bundles are numbered from 1");
   if (out.issued >= out.expires)
-    return fail(Code::malformed, "the bundle expires before it begins");
+    return fail(Code::malformed, "the trust bundle's `expires` must be after its `issued`");
   if ((out.version == 1) != (out.prev == Hash{})) {
     return fail(Code::malformed,
                 "malformed trust bundle: prev must be zeros in version 1, and only there");
@@ -191,9 +196,10 @@ Hash bundle_hash(ByteView payload) { return encoding::sha256({payload}); }
 Status check_follows(const BundleContents& next, const BundleContents& before,
                      ByteView before_payload) {
   if (next.version != before.version + 1) {
-    return fail(Code::field_not_allowed, "version: after " + std::to_string(before.version) +
-                                             " comes " + std::to_string(before.version + 1) +
-                                             ", not " + std::to_string(next.version));
+    return fail(Code::field_not_allowed, "the trust bundle has the wrong version: after " +
+                                             std::to_string(before.version) + " comes " +
+                                             std::to_string(before.version + 1) + ", not " +
+                                             std::to_string(next.version));
   }
   if (next.prev != bundle_hash(before_payload)) {
     return fail(Code::field_not_allowed,
@@ -279,7 +285,7 @@ Status TrustRoot::check_signature(ByteView message, ByteView signature) const {
     case Type::node:
     case Type::oidc: break;
   }
-  return fail(Code::signature_invalid, "no signature of the root " + name);
+  return fail(Code::signature_invalid, "there is no valid signature by the root " + name);
 }
 
 }  // namespace quorate::statement

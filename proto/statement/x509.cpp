@@ -252,7 +252,9 @@ Status check_x509_fields(const Statement& statement) {
   if (holder == nullptr) return check_validity(*validity, x509::max_root_validity_s);
   const Result<ssh::PublicKey> key = x509::certifiable_key(holder->key);
   if (key && root_id_of(*key) == statement.root_id)
-    return fail(Code::subject_is_ca_key, "the subject key is the root's own");
+    return fail(Code::subject_is_ca_key,
+                "the key to be certified is the root's own; pass the server's, client's or issuing "
+                "CA's key");
   QUORATE_CHECK(check_validity(*validity, statement.kind == Kind::x509_long
                                               ? x509::max_leaf_validity_s
                                               : x509::validity_limit_s));

@@ -131,14 +131,15 @@ Result<PersonCard> read_person_body(ByteView body) {
   encoding::Reader in(body);
   QUORATE_TRY(const std::uint8_t version, in.u8("version"));
   if (version != person_version)
-    return fail(Code::malformed, "it has a version that this release does not know");
+    return fail(Code::malformed, "it has the format version " + std::to_string(version) +
+                                     ", which this release does not support");
   QUORATE_TRY(const std::uint8_t size, in.u8("name"));
   QUORATE_TRY(const ByteView person, in.raw(size, "name"));
   QUORATE_TRY(const std::string kind_name, in.name("kind"));
   const std::optional<CardKind> kind = card_kind(kind_name);
-  if (!kind) return fail(Code::malformed, "it is not of a person, a server or a timer");
+  if (!kind) return fail(Code::malformed, "its kind is not person, server or timer");
   QUORATE_TRY(const std::uint8_t administers, in.u8("administrator"));
-  if (administers > 1) return fail(Code::malformed, "administrator: neither 0 nor 1");
+  if (administers > 1) return fail(Code::malformed, "its administrator flag is neither 0 nor 1");
   QUORATE_TRY(const ed25519::Point identity, in.point("identity"));
   PersonCard card{std::string(text_of(person)), identity, {}, *kind, administers == 1};
   QUORATE_TRY(const std::uint16_t count, in.count(max_keys, "keys"));
@@ -198,7 +199,8 @@ Result<Bytes> card_bytes(std::string_view label, std::string_view text, std::siz
                                        "----- is missing: a part was lost on the way");
     }
     if (at - inside > ssh::armour_limit(limit))
-      return fail(Code::too_large, "it is longer than any card");
+      return fail(Code::too_large,
+                  "the card is too long: it may have at most " + std::to_string(limit) + " bytes");
     std::string block = base64_in(std::string_view(all).substr(inside, at - inside));
     if (encoded && *encoded != block)
       return fail(Code::malformed, "it holds more than one card: keep each in a file of its own");
@@ -207,9 +209,12 @@ Result<Bytes> card_bytes(std::string_view label, std::string_view text, std::siz
   Result<Bytes> bytes = ssh::from_base64(encoded.value_or(""));
   if (!bytes || bytes->empty()) {
     return fail(Code::malformed,
-                "something between the lines BEGIN and END was lost or changed on the way");
+                "the card is not valid base64: something between the lines BEGIN and END was lost "
+                "or changed on the way");
   }
-  if (bytes->size() > limit) return fail(Code::too_large, "it is longer than any card");
+  if (bytes->size() > limit)
+    return fail(Code::too_large,
+                "the card is too long: it may have at most " + std::to_string(limit) + " bytes");
   return bytes;
 }
 
@@ -229,7 +234,8 @@ Result<encoding::Signed> sign_card(const NodeCard& card, const ed25519::SigningK
 
 Result<NodeCard> verify_card(const encoding::Signed& signed_card) {
   if (signed_card.body.size() > node_card_body_limit)
-    return fail(Code::too_large, "the node's card is too long");
+    return fail(Code::too_large, "the node's card is too long: it may have at most " +
+                                     std::to_string(node_card_body_limit) + " bytes");
   Result<NodeCard> card = read_node_body(signed_card.body);
   if (!card) return fail(Code::malformed, "the node's card can't be read: " + card.error().message);
   if (!encoding::verifies(card->identity, node_card_label, signed_card.body, signed_card.signature))
@@ -263,7 +269,10 @@ Result<SignedNodeCard> parse_node_card(std::string_view text) {
   }
   QUORATE_TRY(const Bytes both,
               card_bytes(node_armour, text, node_card_body_limit + signature_size));
-  if (both.size() <= signature_size) return fail(Code::malformed, "the node's card is too short");
+  if (both.size() <= signature_size)
+    return fail(Code::malformed,
+                "the node's card is too short to hold a signature; its operator writes a new one "
+                "with `quorate-node card`");
   const auto end = both.end() - static_cast<std::ptrdiff_t>(signature_size);
   encoding::Signed signed_card{Bytes(both.begin(), end), {}};
   std::copy(end, both.end(), signed_card.signature.begin());

@@ -124,7 +124,9 @@ Result<ceremony::Brief> decode(const v1::Brief& message) {
   QUORATE_TRY(
       out.slice.root,
       read_array<32>(message.root(), "malformed message: a slice's root must have 32 bytes"));
-  QUORATE_TRY(out.named_r, read_array<32>(message.named_r(), "a named R has 32 bytes"));
+  QUORATE_TRY(
+      out.named_r,
+      read_array<32>(message.named_r(), "malformed message: a slice's named_r must have 32 bytes"));
   out.slice.path.resize(path.size() / 32);
   for (std::size_t i = 0; i < out.slice.path.size(); ++i)
     std::ranges::copy(path.subspan(32 * i, 32), out.slice.path[i].begin());
@@ -208,10 +210,12 @@ Result<std::vector<Bytes>> decode_administrators(
 Result<ceremony::SignedTranscript> decode(const v1::Activate& message) {
   if (std::max({message.hellos_size(), message.deals_size(), message.confirms_size()}) >
       static_cast<int>(2 * ceremony::max_members)) {
-    return fail(Code::too_large, "too many messages for one step of a ceremony");
+    return fail(Code::too_large,
+                "the ceremony's transcript has too many messages for one step: at most " +
+                    std::to_string(2 * ceremony::max_members) + " are allowed");
   }
   if (message.proposal().size() > ceremony::largest_proposal)
-    return fail(Code::too_large, "a proposal may have at most 32 KiB");
+    return fail(Code::too_large, "a ceremony's proposal may have at most 32 KiB");
   ceremony::SignedTranscript transcript;
   append(transcript.proposal, view(message.proposal()));
   QUORATE_TRY(transcript.hellos, decode(message.hellos()));

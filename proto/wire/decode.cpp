@@ -43,7 +43,8 @@ void serialize(const google::protobuf::Message& message, Bytes& out) {
 template <typename Message>
 Result<Message> decode_strictly(ByteView bytes, Message message, std::string_view subject) {
   if (bytes.size() > max_message_length) {
-    return fail(Code::too_large, std::string(subject) + " is longer than a frame may be");
+    return fail(Code::too_large, std::string(subject) + " is longer than the frame limit of " +
+                                     std::to_string(max_message_length) + " bytes");
   }
   QUORATE_CHECK(check_shape(bytes, *Message::descriptor()));
   static const bool is_quiet = (silence_protobuf(), true);
@@ -109,8 +110,8 @@ Status Walk::through(const Descriptor& type) {
   }
   for (int i = 0; i < type.oneof_decl_count(); ++i) {
     if ((set >> static_cast<unsigned>(i) & 1U) == 0) {
-      return fail(Code::malformed,
-                  "nothing is set in " + std::string(type.oneof_decl(i)->full_name()));
+      return fail(Code::malformed, "malformed protobuf message: no field is set in the oneof " +
+                                       std::string(type.oneof_decl(i)->full_name()));
     }
   }
   return Done{};
@@ -119,10 +120,12 @@ Status Walk::through(const Descriptor& type) {
 Status Walk::through_field(const Descriptor& type, const FieldDescriptor*& found) {
   if (++fields_ > max_fields) {
     return fail(Code::too_large,
-                "a message with more than " + std::to_string(max_fields) + " fields");
+                "the protobuf message has more than " + std::to_string(max_fields) + " fields");
   }
   std::uint32_t tag = 0;
-  if (!input_.ReadVarint32(&tag)) return fail(Code::malformed, "a field's number ends early");
+  if (!input_.ReadVarint32(&tag))
+    return fail(Code::malformed,
+                "malformed protobuf message: a field's tag is truncated or invalid");
   found = type.FindFieldByNumber(static_cast<int>(tag >> 3U));
   if (found == nullptr) {
     return fail(Code::malformed,
@@ -188,7 +191,7 @@ std::size_t count_fields(const google::protobuf::Message& message) {  // NOLINT(
 
 Result<v1::Ask> decode_call(ByteView message) {
   QUORATE_TRY(v1::Ask call, decode_strictly(message, spare_call(), "the request"));
-  if (call.id() == 0) return fail(Code::malformed, "the request has no id");
+  if (call.id() == 0) return fail(Code::malformed, "the client's protobuf request has no id");
   return call;
 }
 

@@ -8,10 +8,12 @@ namespace {
 constexpr std::size_t header_size = 4;
 
 Status check_length(std::size_t length) {
-  if (length == 0) return fail(Code::malformed, "a frame of length zero");
+  if (length == 0)
+    return fail(Code::malformed, "a frame of length zero is not a valid protocol message");
   if (length > max_message_length) {
-    return fail(Code::too_large, "a frame of " + std::to_string(length) + " bytes; at most " +
-                                     std::to_string(max_message_length) + " are allowed");
+    return fail(Code::too_large, "the message is too large: a frame of " + std::to_string(length) +
+                                     " bytes; at most " + std::to_string(max_message_length) +
+                                     " are allowed");
   }
   return Done{};
 }

@@ -38,18 +38,22 @@ constexpr std::size_t max_fault_text_size = 1024;
 
 Result<Health> decode(const v1::Health& message) {
   if (std::max(message.faults_size(), message.lists_size()) > max_faults_or_lists)
-    return fail(Code::too_large, "it reports too many faults or lists");
+    return fail(Code::too_large, "the node's health report has more than " +
+                                     std::to_string(max_faults_or_lists) +
+                                     " faults or revocation lists");
   Health out{message.time_s(), {}, {}, message.bundle_version(), message.bundle_expires()};
   for (const v1::Fault& fault : message.faults()) {
     if (!wire::is_word(fault.code()) || !(fault.root().empty() || encoding::is_name(fault.root())))
-      return fail(Code::malformed, "it reports a fault whose code or root is not a valid name");
+      return fail(Code::malformed,
+                  "the node's health report has a fault whose code or root is not a valid name");
     out.faults.push_back({HealthCode::from_text(fault.code()), fault.root(),
                           printable(fault.words().substr(0, max_fault_text_size)),
                           fault.refuses() != 0});
   }
   for (const v1::HeldList& list : message.lists()) {
     if (!encoding::is_name(list.root()))
-      return fail(Code::malformed, "it reports a revocation list whose root is not a valid name");
+      return fail(Code::malformed,
+                  "the node's health report has a revocation list whose root is not a valid name");
     out.lists.push_back(
         {list.root(), list.number(), list.issued(), list.next_update(), list.size()});
   }
@@ -102,7 +106,7 @@ Result<ReplicaHealth> read_replica(encoding::Reader& reader) {
   QUORATE_TRY(const std::string state, reader.text(max_word_length, "a replica's state"));
   replica.state = OpenEnum<ReplicaState>::from_text(state);
   QUORATE_TRY(replica.release, reader.text(longest_release, "a replica's release"));
-  QUORATE_TRY(replica.heard_s, reader.u64("when a replica was heard"));
+  QUORATE_TRY(replica.heard_s, reader.u64("a replica's last contact time"));
   QUORATE_TRY(const std::uint8_t is_self, reader.u8("whether a replica is the one that answers"));
   if (replica.name.empty())
     return fail(Code::malformed, "malformed health report from the node: a replica has no name");

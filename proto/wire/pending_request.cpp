@@ -36,7 +36,9 @@ constexpr std::size_t max_shown_reason_length = 4 * max_reason_length;
 
 Result<std::string> read_short(const std::string& text, std::size_t max_size,
                                std::string_view subject) {
-  if (text.size() > max_size) return fail(Code::too_large, std::string(subject) + " is too long");
+  if (text.size() > max_size)
+    return fail(Code::too_large, std::string(subject) + " in the node's response is longer than " +
+                                     std::to_string(max_size) + " bytes");
   return read_printable(text, subject);
 }
 
@@ -60,15 +62,15 @@ Result<PendingState> read_pending_state(const std::string& state_name) {
 
 Result<PendingRequest> read_pending(const v1::Letter& message) {
   PendingRequest out{};
-  QUORATE_TRY(out.id, read_hash(message.id(), "a letter's id"));
+  QUORATE_TRY(out.id, read_hash(message.id(), "a pending request's id"));
   out.request = copied(message.request());
   QUORATE_TRY(out.state, read_pending_state(message.state()));
   QUORATE_TRY(out.requester, read_short(message.requester(), max_person_length, "a requester"));
   if (!message.profile().empty()) {
-    QUORATE_TRY(out.profile, read_name(message.profile(), "a letter's profile"));
+    QUORATE_TRY(out.profile, read_name(message.profile(), "a pending request's profile"));
   }
-  QUORATE_TRY(out.root, read_name(message.root(), "a letter's root"));
-  QUORATE_TRY(out.what, read_short(message.what(), longest_what, "a letter's subject"));
+  QUORATE_TRY(out.root, read_name(message.root(), "a pending request's root"));
+  QUORATE_TRY(out.what, read_short(message.what(), longest_what, "a pending request's summary"));
   out.since = message.since();
   out.not_after = message.not_after();
   if (std::max(out.since, out.not_after) > text::last_second)
@@ -120,13 +122,13 @@ void write_pending(v1::Letter& out, const PendingRequest& pending, std::size_t n
 }  // namespace
 
 Result<std::vector<PendingRequest>> decode(const v1::Letters& message) {
-  QUORATE_CHECK(check_max(message.letters_size(), max_pending, "letters"));
+  QUORATE_CHECK(check_max(message.letters_size(), max_pending, "pending requests"));
   std::vector<PendingRequest> out;
   std::set<ByteArray<32>> ids;
   for (const v1::Letter& entry : message.letters()) {
     QUORATE_TRY(PendingRequest pending, read_pending(entry));
     if (!ids.insert(pending.id).second)
-      return fail(Code::malformed, "it lists a pending request twice");
+      return fail(Code::malformed, "the node's response lists a pending request twice");
     out.push_back(std::move(pending));
   }
   return out;

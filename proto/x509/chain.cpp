@@ -48,7 +48,10 @@ Unexpected<Error> unfit(std::string reason) {
 // That it is what the root's certificates and CRLs name as their issuer.
 Status check_first_link(ByteView der, const ChainLink& link, const Issuer& issuer) {
   QUORATE_TRY(const Certificate read, read_certificate(der));
-  if (read.key != issuer.key) return unfit("the certificate is for another key than the root's");
+  if (read.key != issuer.key)
+    return unfit(
+        "the certificate is for another key than the root's: have the parent sign the CSR from "
+        "`quorate root csr`");
   if (!is_same_subject(read.subject, issuer.terms.subject))
     return unfit("the certificate's subject is `" + subject_text(read.subject) +
                  "`, and the root signs as `" + subject_text(issuer.terms.subject) +
@@ -100,7 +103,7 @@ Status verify_links(const std::vector<ChainLink>& links) {
     is_ready = is_ready && sk_X509_push(between.get(), link.get()) > 0;
   if (!is_ready ||
       X509_STORE_CTX_init(context.get(), anchors.get(), links.front().get(), between.get()) != 1)
-    return fail(Code::io, "OpenSSL can't verify a chain");
+    return fail(Code::io, "OpenSSL failed to set up the verification of the certificate chain");
   X509_STORE_CTX_set_flags(context.get(), X509_V_FLAG_PARTIAL_CHAIN | X509_V_FLAG_NO_CHECK_TIME);
   // The first is a CA, so its common name is no host's.
   X509_VERIFY_PARAM_set_hostflags(X509_STORE_CTX_get0_param(context.get()),
@@ -221,7 +224,9 @@ Result<SignedChain> verify_chain(ByteView bytes, const ssh::PublicKey& root,
   QUORATE_TRY(SignedChain read, decode_chain(bytes));
   QUORATE_CHECK(verify_signature(root, to_be_signed(read), read.signature));
   if (read.issued > latest_s)
-    return fail(Code::not_yet, "the chain is dated in the future: compare the clocks");
+    return fail(Code::not_yet,
+                "the root's certificate chain was signed with a date in the future; compare the "
+                "clocks with `quorate doctor`");
   return read;
 }
 
@@ -305,7 +310,10 @@ Status check_under(const Chain& chain, ByteView to_be_signed, const Issuer& issu
   const ErrorQueueEmptied errors;
   QUORATE_TRY(const std::vector<ChainLink> links, chain_links(chain));
   const ChainLink leaf = chain_link(assemble(to_be_signed, issuer.key, Bytes(64)));
-  if (!leaf) return fail(Code::malformed, "OpenSSL can't read the certificate");
+  if (!leaf)
+    return fail(
+        Code::malformed,
+        "OpenSSL can't parse the requested certificate to check it against the root's chain");
   if (X509_check_ca(leaf.get()) != 0) QUORATE_CHECK(check_path_lengths(links, 1));
   for (const ChainLink& ca : links) {
     QUORATE_CHECK(check_names_under(ca, leaf));

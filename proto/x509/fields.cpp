@@ -141,7 +141,7 @@ Status check_form(const Leaf& leaf) {
   QUORATE_CHECK(check_holder(leaf.holder));
   QUORATE_CHECK(check_form(leaf.names));
   if (leaf.usages < Usages::server || leaf.usages > Usages::both)
-    return fail(Code::malformed, "the usages must be server, client, or both");
+    return fail(Code::malformed, "a certificate's usages must be server, client, or both");
   const auto has = [&](NameType type) { return has_name_of(leaf, type); };
   if (!has_server(leaf.usages)) {
     if (!leaf.holder.common_name().empty() || has(NameType::uri) || has(NameType::upn))
@@ -229,8 +229,9 @@ Status check_validity(const Validity& validity, std::uint64_t longest_s) {
   if (validity.valid_after >= validity.valid_before)
     return fail(Code::validity_not_allowed, "the certificate would end before it begins");
   if (validity.valid_before - validity.valid_after > longest_s) {
-    return fail(Code::validity_not_allowed, "such a certificate may be valid for at most " +
-                                                std::to_string(longest_s / day_s) + " days");
+    return fail(Code::validity_not_allowed,
+                "the validity is too long: a certificate of this kind may be valid for at most " +
+                    std::to_string(longest_s / day_s) + " days");
   }
   if (validity.valid_before > text::last_second)
     return fail(Code::validity_not_allowed, "the certificate would end after the year 9999");

@@ -211,7 +211,9 @@ bool is_signed_by(ByteView der, const ssh::PublicKey& key) {
 Status verify_document(ByteView der, ByteView to_be_signed, const ssh::PublicKey& root) {
   QUORATE_TRY(const ByteView signature, signature_in(der));
   if (text_of(assemble(to_be_signed, root, signature)) != text_of(der))
-    return fail(Code::field_not_allowed, "it does not match the root's X.509 options");
+    return fail(
+        Code::field_not_allowed,
+        "the certificate or CRL differs from what the root would sign with its X.509 options");
   return verify_signature(root, to_be_signed, signature);
 }
 
@@ -221,7 +223,7 @@ Status verify_signature(const ssh::PublicKey& root, ByteView to_be_signed, ByteV
           ? ssh::rsa_signature_blob(signature)
           : ssh::Writer().text(ssh::type_name(root.kind())).string(signature).bytes();
   if (ssh::verify(root, blob, to_be_signed)) return Done{};
-  return fail(Code::signature_invalid, "the root did not sign it");
+  return fail(Code::signature_invalid, "the signature does not verify with the root's key");
 }
 
 Result<Certificate> read_certificate(ByteView der) {
