@@ -387,11 +387,13 @@ Validations::Validations(const ed25519::SigningKey& identity)
 Status Validations::begin(Wanted wanted, const validation::Settings& settings, const Time& time,
                           const ValidationLimits& limits) {
   if (running_.size() >= limits.under_way)
-    return fail(Code::busy, "too many validations are in progress");
+    return fail(Code::busy, "too many validations are in progress on this node; the limit is " +
+                                std::to_string(limits.under_way) + " at a time");
   const auto of_client = std::ranges::count_if(
       running_, [&](const auto& entry) { return entry.second.client == wanted.client; });
   if (static_cast<std::size_t>(of_client) >= limits.of_a_client)
-    return fail(Code::busy, "this client has too many validations in progress");
+    return fail(Code::busy, "this client has too many validations in progress; the limit is " +
+                                std::to_string(limits.of_a_client) + " at a time");
   const std::uint64_t key = ++last_number_;
   const acme::Method method = wanted.task.method;
   running_.emplace(key, Running{wanted.tag, wanted.client, wanted.order, wanted.place, method,
@@ -429,7 +431,11 @@ void Validations::take_step(std::uint64_t key, validation::Step step, const Time
     if (to != nullptr &&
         !connections_.count(to->address, running.connections_per_minute, time.monotonic_ms)) {
       const std::string address = prober::address_text(to->address);
-      return end(key, fail(Code::busy, "this node has connected to " + address + " too often"),
+      return end(key,
+                 fail(Code::busy, "this node has connected to " + address +
+                                      " too often for ACME validation; the limit is " +
+                                      std::to_string(running.connections_per_minute) +
+                                      " connections a minute"),
                  time);
     }
     const std::uint64_t ticket = ++last_number_;

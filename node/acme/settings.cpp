@@ -41,7 +41,10 @@ Result<std::string> anchor_line(const Words& words) {
       is_ds ? data.size() == (words[type + 3] == "2" ? 64U : 96U) &&
                   std::ranges::all_of(data, [](char c) { return hex_value(c) >= 0; })
             : data.size() % 4 == 0 && is_made_of(data, Letters::any_case, "+/=");
-  if (!is_whole) return invalid(is_ds ? "the digest is damaged" : "the key is damaged");
+  if (!is_whole)
+    return invalid(
+        is_ds ? "the DS record's digest must be 64 hex digits for digest type 2, or 96 for type 4"
+              : "the DNSKEY record's key is not valid base64");
   return line;
 }
 
@@ -120,10 +123,14 @@ Result<std::string> parse_anchors(std::string_view text) {
     anchors.append(record).append("\n");
     words.clear();
     if (anchors.size() > prober::anchors_limit)
-      return fail(Code::configuration, "the anchors have more than 16 KiB");
+      return fail(Code::configuration,
+                  "the DNSSEC trust anchors are larger than the limit of 16 KiB");
   }
-  if (is_continued) return fail(Code::configuration, "a `(` in the anchors is never closed");
-  if (anchors.empty()) return fail(Code::configuration, "there is no DS or DNSKEY record");
+  if (is_continued)
+    return fail(Code::configuration, "a `(` in the DNSSEC trust anchors is never closed");
+  if (anchors.empty())
+    return fail(Code::configuration,
+                "there is no DS or DNSKEY record to use as a DNSSEC trust anchor");
   return anchors;
 }
 
@@ -139,7 +146,8 @@ Status check(const Settings& settings) {
                 "the limit is 8 resolvers, 64 zones of 8 servers each, and 32 unsigned zones");
   }
   if (settings.http_port == 0 || settings.tls_port == 0)
-    return fail(Code::configuration, "a port must be 1 to 65535");
+    return fail(Code::configuration,
+                "the HTTP and TLS ports for ACME validation must be 1 to 65535");
   const prober::Query query{"localhost", prober::RecordType::a, dns};
   const auto read = prober::decode_probe(prober::encode(prober::Probe{query, 1}));
   if (!read) return fail(Code::configuration, read.error().message);

@@ -68,7 +68,9 @@ CeremonyReply Activation::on(const ceremony::call::Activate& call) {
   const ceremony::SignedTranscript& transcript = call.certificate;
   QUORATE_TRY(const Proposal proposal, ceremony::decode_proposal(transcript.proposal));
   QUORATE_CHECK(ceremony::check(proposal));
-  if (transcript.confirms.empty()) return fail(Code::wrong_participants, "nobody has confirmed");
+  if (transcript.confirms.empty())
+    return fail(Code::wrong_participants,
+                "the ceremony's signed transcript has no confirmation from any member");
   QUORATE_TRY(const ceremony::Confirm first,
               ceremony::decode_confirm(transcript.confirms.front().body));
   EpochRecord claimed = base_of(proposal);
@@ -110,7 +112,8 @@ CeremonyReply Activation::on(const ceremony::call::Activate& call) {
   QUORATE_TRY(const bool has_namesake, store_.ceremonies().has_namesake(certified.id));
   if (has_namesake)
     return refuse(Code::limits,
-                  "another ceremony has this name in the token (their ids begin alike)");
+                  "another ceremony has this name in the token: keys are named after a prefix of "
+                  "the ceremony id, and both ids have the same prefix");
   CeremonyRow row = known ? *std::move(known) : CeremonyRow();
   return is_member ? activate_member(certified, std::move(row))
                    : give_share_up(certified, std::move(row));

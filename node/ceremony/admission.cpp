@@ -178,7 +178,7 @@ Result<std::string> ConsentCheck::signer(std::string_view name_space, ByteView m
   // from being put on a revocation list, but can't protect a local name, which they don't know.
   const std::optional<std::string>& person = shared ? shared : local;
   if (!person)
-    return fail(Code::key_unknown, "nobody known to this node has the key " + fingerprint);
+    return fail(Code::key_unknown, "no person known to this node has the key " + fingerprint);
   QUORATE_TRY(const bool by_name,
               trust_store_.is_revoked(revocation::RevocationType::person, *person));
   QUORATE_TRY(const bool by_key,

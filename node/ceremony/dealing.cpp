@@ -93,7 +93,9 @@ CeremonyReply Dealing::on(const ceremony::call::Hellos& call) {
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
   if (proposal.has_rsa_dealer()) return open_random(std::move(row), proposal, call.messages);
   const Member* self = proposal.dealers().find(identity_.public_key());
-  if (self == nullptr) return refuse(Code::not_a_member, "this node has no share to deal");
+  if (self == nullptr)
+    return refuse(Code::not_a_member,
+                  "this node has no share to deal: the proposal does not list it as a dealer");
   QUORATE_CHECK(context_.check_window(proposal));
   const StoredRoot* own = roots_.find(proposal.root);
   if (proposal.kind != Kind::create) QUORATE_CHECK(check_has_base(own, proposal));
@@ -129,7 +131,9 @@ Answered<Received> Dealing::receive(const CeremonyRow& row, const std::vector<Si
   if (proposal.has_rsa_dealer())
     return refuse(Code::malformed, "the single deal of an RSA root can't be checked in advance");
   const Member* self = proposal.target.find(identity_.public_key());
-  if (self == nullptr) return refuse(Code::not_a_member, "this node receives no share");
+  if (self == nullptr)
+    return refuse(Code::not_a_member,
+                  "this node receives no share in this ceremony, so it has no deal to check");
   std::vector<Signed> hellos = row.hellos;
   auto first_deal = messages.begin();
   if (proposal.sharing() == dkg::Sharing::reshare) {

@@ -37,7 +37,9 @@ Result<bool> HandOvers::check_may_give(const Give& call) {
       QUORATE_CHECK(root->check_handed_over());
     return false;
   }
-  if (root == nullptr) return fail(Code::unknown_root, "this node has never had that root");
+  if (root == nullptr)
+    return fail(Code::unknown_root,
+                "this node has never had the root that the hand-over request names");
   if (root->state == StoredRoot::State::retired) QUORATE_CHECK(root->check_share());
   // A database that was restored from a backup may lack revocations and releases.
   if (root->state == StoredRoot::State::rolled_back) QUORATE_CHECK(root->check_share());
@@ -56,12 +58,16 @@ Result<bool> HandOvers::check_may_give(const Give& call) {
   QUORATE_TRY(const bool had_share,
               store_.marks().has(store::Mark::held_to_the_end, proposal.base_transcript));
   if (!had_share)
-    return fail(Code::handover_pending, "this node had no share when that reshare ended the epoch");
+    return fail(Code::handover_pending,
+                "this node had no share when that reshare ended the epoch, so it can't hand over "
+                "the root's state");
   const bool waits_for_earlier = std::ranges::any_of(rows, [&](const Row& other) {
     return other.state == Row::State::waiting && other.epoch <= proposal.base.epoch;
   });
   if (waits_for_earlier && !QUORATE_PLANTED(waiting_gives_note))
-    return fail(Code::handover_pending, "this node still waits for an earlier hand-over");
+    return fail(Code::handover_pending,
+                "this node still waits for an earlier hand-over of this root; complete that one "
+                "with `quorate root handover`");
   return false;
 }
 
@@ -416,7 +422,9 @@ Answered<MissingParts> HandOvers::take(const ed25519::Point& client, const Take&
   if (row->state != Row::State::waiting) return MissingParts{{}, true};
   if (QUORATE_PLANTED(no_late_takeover) &&
       find_root(call.root)->record.transcript != call.transcript)
-    return refuse(Code::epoch_ahead, "this node has left that epoch");
+    return refuse(
+        Code::epoch_ahead,
+        "this node has left that epoch: the hand-over is for an earlier reshare of the root");
 
   std::optional<Collection> collection;
   if (auto existing = collections_.extract(client)) collection = std::move(existing.mapped());

@@ -50,7 +50,9 @@ CeremonyReply Ceremonies::on(const ceremony::call::Open& call) {
 
   QUORATE_CHECK(ceremony::check(proposal));
   if (!is_purpose(proposal.purpose)) {
-    return refuse(Code::limits, "unknown purpose " + proposal.purpose);
+    return refuse(
+        Code::limits,
+        "this node's release does not support the proposal's root purpose " + proposal.purpose);
   }
   QUORATE_CHECK(context_.check_window(proposal));
   const bool is_timed = proposal.kind == Kind::refresh && call.administrators.empty();
@@ -119,7 +121,8 @@ Status Ceremonies::add_operator(const store::WaitingRow& waiting, ByteView signa
                                 Consents& consents) {
   QUORATE_TRY(const auto stored, store_.consents().waiting(waiting.id));
   if (stored && stored->is_rejected)
-    return fail(Code::ceremony_ended, "this ceremony was rejected here");
+    return fail(Code::ceremony_ended,
+                "this ceremony was rejected here by the node's operator; make a new proposal");
   Result<store::Consent> consent = consent_.own_operator(waiting.id, signature);
   if (consent) {
     consents.push_back(*std::move(consent));

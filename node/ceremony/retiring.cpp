@@ -53,7 +53,8 @@ CeremonyReply Ceremonies::on(const ceremony::call::Retire& call) {
                     "the end time of this drill or retirement has already passed");
     if (retirement.what == Retirement::What::retire && config_.follow == retirement.root_id)
       return refuse(Code::limits,
-                    "this node follows that root, and nobody could be dismissed without it");
+                    "this node follows that root for changes of people and policy, so it can't be "
+                    "retired; run `quorate-node follow DIR --off` first");
     QUORATE_TRY(consents, consent_.administrators(ceremony::retire_namespace, call.retirement,
                                                   call.administrators));
     const std::uint64_t not_after = std::min(retirement.until, now_s + ceremony::max_window_s);

@@ -205,7 +205,8 @@ Result<Ids> show_ceremonies(const Arguments& arguments, const config::NodeConfig
 Result<int> decide(const Arguments& arguments, OperatorDecision decision) {
   QUORATE_CHECK(check_file_size(arguments.key, io::key_file_limit));
   QUORATE_CHECK(check_file_size(arguments.signature, settings::file_limit));
-  if (arguments.takes_all && arguments.key.empty()) return fail(Code::usage, "--all needs --key");
+  if (arguments.takes_all && arguments.key.empty())
+    return fail(Code::usage, "--all needs --key, to sign each waiting ceremony");
   std::vector<Bytes> signatures;
   if (!arguments.signature.empty()) {
     QUORATE_TRY(signatures.emplace_back(), read_signature_file(arguments.signature));

@@ -157,7 +157,9 @@ Result<Plan> plan_stopping(const Arguments& arguments, const setup::Folder& now,
 // --tidy and --off. A running node could take a change that the files would then lack.
 Result<int> move_shared_entries(const Arguments& arguments) {
   QUORATE_TRY(const config::NodeConfig config, read_config(arguments.directory));
-  if (!config.follow) return fail(Code::usage, config.name + " follows no root");
+  if (!config.follow)
+    return fail(Code::usage,
+                config.name + " follows no root, so there is nothing for --tidy or --off to do");
   QUORATE_TRY(const std::optional<NodeProcess> running, NodeProcess::find(arguments.directory));
   if (running)
     return fail(Code::usage, "stop " + config.name + " first; the other nodes go on signing");
@@ -188,7 +190,10 @@ Result<int> follow_root(const Arguments& arguments) {
   for (const std::string& file : arguments.words) {
     QUORATE_TRY(wire::PersonCard person_card, read_person_card(file));
     if (person_card.kind != wire::CardKind::person)
-      return fail(Code::usage, file + " is not a person's card");
+      return fail(
+          Code::usage,
+          file +
+              " is not a person's card; give the card that `quorate join` wrote for an operator");
     cards.push_back(std::move(person_card));
   }
   QUORATE_CHECK(become_owner(arguments.directory));
@@ -202,7 +207,9 @@ Result<int> follow_root(const Arguments& arguments) {
 Result<int> set_operator(const Arguments& arguments) {
   QUORATE_TRY(const wire::PersonCard own, read_person_card(arguments.person));
   if (own.kind != wire::CardKind::person)
-    return fail(Code::usage, "an operator needs a person's card");
+    return fail(Code::usage,
+                "an operator needs a person's card, and this card is of another kind; give the one "
+                "that `quorate join` wrote for the operator");
   config::PersonFile person{.name = own.name, .clients = {{own.identity}}};
   for (const ssh::PublicKey& key : own.keys) person.keys.push_back({key});
   QUORATE_CHECK(become_owner(arguments.directory));

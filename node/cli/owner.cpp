@@ -147,7 +147,7 @@ Result<Bytes> receive_framed(const OpenFile& line) {
   const std::size_t head = frame.find('\n');
   if (head == std::string::npos || head == 0 ||
       frame.substr(1, head - 1) != std::to_string(frame.size() - head - 1))
-    return fail(Code::io, "the helper process ended before it had done its work");
+    return fail(Code::io, "the helper process of this command ended without a complete answer");
   const std::string content = frame.substr(head + 1);
   if (frame.front() != is_whole) return fail(Code::io, content);
   return Bytes(content.begin(), content.end());

@@ -63,7 +63,9 @@ Result<int> free_bundle(const Arguments& arguments) {
 
 Result<int> trust_bundle(const Arguments& arguments) {
   const auto hash = from_hex_exactly<32>(arguments.sha256);
-  if (!hash) return fail(Code::usage, "SHA256: " + hash.error().message);
+  if (!hash)
+    return fail(Code::usage, "the argument SHA256 must be the bundle's hash in 64 hex digits: " +
+                                 hash.error().message);
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
   QUORATE_TRY(TrustStore held_trust, TrustStore::open(store->database()));

@@ -19,8 +19,9 @@ namespace {
 
 Result<ByteArray<32>> id(const std::string& field, std::string_view label) {
   if (field.size() != 32) {
-    return fail(Code::malformed,
-                std::string(label) + " has 32 bytes, not " + std::to_string(field.size()));
+    return fail(Code::malformed, std::string(label) +
+                                     " must be 32 bytes long, but the request has " +
+                                     std::to_string(field.size()));
   }
   ByteArray<32> out;
   std::copy(field.begin(), field.end(), out.begin());
@@ -39,7 +40,8 @@ constexpr int max_brought_cards = 256;
 
 Status check_count(int count, int max_count, std::string_view label) {
   if (count <= max_count) return Done{};
-  return fail(Code::too_large, std::to_string(count) + " " + std::string(label) + ", at most " +
+  return fail(Code::too_large, std::to_string(count) + " " + std::string(label) +
+                                   " in the request, but a node accepts at most " +
                                    std::to_string(max_count));
 }
 

@@ -42,7 +42,9 @@ bool is_own_claim(const policy::TokenClient& token, const SignCall& call) {
 Answered<Done> check_token_may_call(const policy::TokenClient& token, const Call& call,
                                     std::uint64_t now_s) {
   if (std::ranges::none_of(token.ends, [&](const auto& end) { return now_s < end.second; }))
-    return refuse(Code::expired, "the invitations of this token have expired");
+    return refuse(Code::expired,
+                  "the invitations of this token have expired; ask an operator for a new one from "
+                  "`quorate invite`");
   const auto* const sign = std::get_if<SignCall>(&call);
   const auto* const publish = std::get_if<Publish>(&call);
   const auto* const query = std::get_if<TrustDocumentQuery>(&call);
@@ -54,7 +56,8 @@ Answered<Done> check_token_may_call(const policy::TokenClient& token, const Call
       (step != nullptr && std::holds_alternative<ceremony::call::Fetch>(*step)))
     return Done{};
   return refuse(Code::requester_not_allowed,
-                "a token can only claim the names that are still open to it");
+                "an invitation token can only claim the names that are still open to it, and make "
+                "no other request");
 }
 
 }  // namespace

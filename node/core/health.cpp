@@ -59,8 +59,9 @@ wire::Health HealthCheck::report(const Now& now) {
                           true});
   }
   Status read = add_health_of_roots(out, now);
-  if (read && roots_.are_old()) read = fail(Code::io, "it can't read its roots");
-  if (read && in_force_.is_stale()) read = fail(Code::io, "it can't read its changes");
+  if (read && roots_.are_old()) read = fail(Code::io, "it can't read its roots from its database");
+  if (read && in_force_.is_stale())
+    read = fail(Code::io, "it can't read its changes of people and policy from its database");
   if (read && database_.server() == nullptr) read = store::Texts(database_).check_end();
   if (!read && disk.empty()) out.faults.push_back(fault_of_database(read.error().message));
   if (read && !failed_calls_.empty()) {
@@ -262,7 +263,9 @@ Status HealthCheck::try_for_anybody(const Root& root, std::optional<statement::K
   }
   if (administrators.size() < config_.administrators_needed)
     return fail(Code::administrators_missing,
-                "too few administrators are left who are not revoked");
+                "too few administrators are left who are not revoked: this node needs " +
+                    std::to_string(config_.administrators_needed) + ", and has " +
+                    std::to_string(administrators.size()));
   const bool takes_orders =
       std::ranges::any_of(policy_.contents().profiles, [&](const policy::Profile& profile) {
         return profile.acme && profile.applies_to_root(root.record.root);
@@ -275,19 +278,24 @@ Status HealthCheck::try_for_anybody(const Root& root, std::optional<statement::K
 Status HealthCheck::try_for_key(const Root& root, const Trial& call, const ssh::PublicKey& key,
                                 const Now& now) {
   const std::optional<std::string> person = policy_.person_of(key);
-  if (!person) return fail(Code::key_unknown, "this node's policy does not have that key");
+  if (!person)
+    return fail(Code::key_unknown, "no person in this node's policy has the requester's key");
   if (call.request.empty()) {
     QUORATE_CHECK(validator_.check_not_revoked(*person, key));
     if (policy_.has_profile_for(*person, root.record.root, static_cast<statement::Kind>(call.kind)))
       return Done{};
-    return fail(Code::requester_not_allowed, "no profile of this node lets that key ask for this");
+    return fail(Code::requester_not_allowed,
+                "no profile of this node lets the requester's key request this kind of statement "
+                "from this root");
   }
   QUORATE_TRY(const statement::Request decoded, statement::decode_request(call.request));
   QUORATE_TRY(const statement::Statement stmt, statement::parse(decoded.statement));
   // Trials of other kinds would reveal what was issued or released, and the details of profiles.
   if (!decoded.evidence.empty() || (stmt.kind != statement::Kind::revocation &&
                                     stmt.kind != statement::Kind::krl && !is_crl(stmt.kind)))
-    return fail(Code::unknown_kind, "only a list, a KRL or a CRL can be tried, without evidence");
+    return fail(Code::unknown_kind,
+                "a trial request must be for a revocation list, a KRL or a CRL, and must carry no "
+                "evidence");
   return validator_.validate_trial(*person, key, call.request, root, now);
 }
 

@@ -171,7 +171,9 @@ Result<StoredRequest> decode_notes(ByteView notes) {
   QUORATE_TRY(out.id, in.array<32>("id"));
   QUORATE_TRY(const std::uint8_t state, in.u8("state"));
   if (version != notes_version || state > static_cast<std::uint8_t>(wire::PendingState::signed_))
-    return fail(Code::malformed, "the pending request was stored by another release");
+    return fail(
+        Code::malformed,
+        "the pending request was stored by another release, in a format that this one can't read");
   out.state = static_cast<wire::PendingState>(state);
   QUORATE_TRY(out.requester, read_note(in));
   QUORATE_TRY(out.profile, in.name_or_empty("profile"));

@@ -283,7 +283,7 @@ Answered<Done> PendingRequests::take_decline(const Point& client, const ByteArra
   if (!brought_requests_.count(client.bytes(), limits::requests_brought_per_minute, ticks(now)))
     return limits::too_often("declines");
   if (decline.reason.size() > wire::max_reason_length)
-    return refuse(Code::too_large, "a reason must be at most 256 bytes");
+    return refuse(Code::too_large, "the reason for declining a request must be at most 256 bytes");
   QUORATE_TRY(const ssh::Sshsig signature, ssh::Sshsig::parse_blob(decline.signature));
   QUORATE_CHECK(
       ssh::verify(signature, wire::decline_namespace, wire::decline_message(id, decline.reason)));
@@ -304,7 +304,8 @@ Answered<Done> PendingRequests::take_decline(const Point& client, const ByteArra
                       (*person == pending.requester ? ", and nobody can withdraw their own" : ""));
   QUORATE_TRY(const auto still_valid, valid_approvals(pending, time_s(journal_, now)));
   if (pending.state == PendingState::signed_)
-    return refuse(Code::requester_not_allowed, "that request is signed already");
+    return refuse(Code::requester_not_allowed,
+                  "that request is signed already, so it can't be declined");
   if (has_approved(still_valid, *person)) {
     return refuse(Code::requester_not_allowed,
                   *person + " has approved that request, and an approval can't be taken back");
@@ -437,7 +438,9 @@ Answered<InboxAnswer> PendingRequests::answer(const Point& client, const InboxCa
   if (!call.approved.empty()) {
     QUORATE_TRY(statement::Request submitted, statement::decode_request(call.approved));
     if (statement::request_id(submitted.statement) != id)
-      return refuse(Code::malformed, "the submitted request does not match the id");
+      return refuse(
+          Code::malformed,
+          "the submitted request does not match the request id that the client sent with it");
     QUORATE_CHECK(take_pending(client, std::move(submitted), now));
   }
   if (call.decline) QUORATE_CHECK(take_decline(client, id, *call.decline, now));

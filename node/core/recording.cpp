@@ -37,7 +37,8 @@ inline Result<Bytes> read_bytes(encoding::Reader& in, std::string_view field) {
 // Reads a boolean, which must be encoded as 0 or 1.
 inline Result<bool> read_truth(encoding::Reader& in, std::string_view field) {
   QUORATE_TRY(const std::uint8_t value, in.u8(field));
-  if (value > 1) return fail(Code::malformed, std::string(field) + " is neither 0 nor 1");
+  if (value > 1)
+    return fail(Code::malformed, std::string(field) + " in the recording is neither 0 nor 1");
   return value == 1;
 }
 
@@ -71,7 +72,8 @@ Result<NamedTexts> read_texts(Reader& in, std::size_t max_count, const char* lab
     QUORATE_TRY(std::string key, read_text(in, label));
     QUORATE_TRY(std::string text, read_text(in, label));
     if (!texts.empty() && texts.rbegin()->first >= key)
-      return fail(Code::malformed, std::string(label) + " that are not ascending");
+      return fail(Code::malformed,
+                  std::string(label) + " in the recording are not in ascending order of name");
     texts.emplace(std::move(key), std::move(text));
   }
   return texts;
@@ -89,17 +91,23 @@ Result<PolicyTexts> read_policy(Reader& in) {
   PolicyTexts texts;
   QUORATE_TRY(const std::uint8_t bits, in.u8("has_policy"));
   if (bits > (has_policy_bit | has_others_bit))
-    return fail(Code::malformed, "has_policy has unknown bits");
+    return fail(Code::malformed,
+                "the recording's field has_policy has unknown bits; replay it with the release "
+                "that recorded it");
   QUORATE_TRY(std::string policy, read_text(in, "policy"));
   if ((bits & has_policy_bit) != 0) {
     texts.policy = std::move(policy);
   } else if (!policy.empty()) {
-    return fail(Code::malformed, "policy text in a record that has no policy");
+    return fail(Code::malformed,
+                "the recording has policy text in a record that is marked as having no policy");
   }
   QUORATE_TRY(texts.pinned_keys, read_texts(in, max_issuers, "pinned keys"));
   if ((bits & has_others_bit) == 0) return texts;
   QUORATE_TRY(texts.others, read_texts(in, max_files, "files"));
-  if (texts.others.empty()) return fail(Code::malformed, "an empty list of files");
+  if (texts.others.empty())
+    return fail(Code::malformed,
+                "the recording has an empty list of policy files in a record that is marked as "
+                "having some");
   return texts;
 }
 
@@ -168,7 +176,10 @@ Result<std::vector<frost::Commitment>> read_pairs(encoding::Reader& in) {
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const std::uint16_t signer, in.u16("signer"));
     const auto identifier = frost::Identifier::make(signer);
-    if (!identifier) return fail(Code::malformed, "a commitment of the participant 0");
+    if (!identifier)
+      return fail(Code::malformed,
+                  "the recording has a commitment of the participant 0, which is not a valid FROST "
+                  "identifier");
     QUORATE_TRY(const ed25519::Point hiding, in.point("hiding commitment"));
     QUORATE_TRY(const ed25519::Point binding, in.point("binding commitment"));
     pairs.push_back({*identifier, hiding, binding});
@@ -180,7 +191,9 @@ Result<AnswerLine> read_line(encoding::Reader& in) {
   AnswerLine line;
   QUORATE_TRY(const std::uint8_t kind, in.u8("kind"));
   if (kind > static_cast<std::uint8_t>(Kind::pass)) {
-    return fail(Code::malformed, "an answer of a kind that this release does not know");
+    return fail(Code::malformed,
+                "the recording has an answer of a kind that this release does not know; replay it "
+                "with the release that recorded it");
   }
   line.kind = static_cast<Kind>(kind);
   QUORATE_TRY(line.code, in.u32("code"));

@@ -20,12 +20,13 @@ Result<openpgp::Certificate> RootCertificates::openpgp_of(const Root& root, std:
 
 Result<revocation::Taken> RootCertificates::take_openpgp(const Publish& call) {
   if (call.payload.size() > openpgp::certificate_limit)
-    return fail(Code::too_large, "a root's certificate may have at most 64 KiB");
+    return fail(Code::too_large, "a root's OpenPGP certificate must be at most 64 KiB");
   QUORATE_TRY(const openpgp::Packets packets, openpgp::parse_packets(call.payload));
   const auto key = packets.empty() ? std::nullopt : key_in(packets.front());
   if (!key || !call.signatures.empty())
     return fail(Code::malformed,
-                "a certificate must begin with its key, and have no separate signatures");
+                "a published OpenPGP certificate must begin with its public key packet, and have "
+                "no separate signatures");
   const RootId id = *statement::root_id_of(key->root);
   const Root* const root = roots_.find(id);
   if (root == nullptr ||
@@ -39,7 +40,8 @@ Result<revocation::Taken> RootCertificates::take_openpgp(const Publish& call) {
   const Bytes all = encode(merged.packets());
   if (all.size() > openpgp::certificate_limit)
     return fail(Code::too_large,
-                "merged with this node's copy, the certificate is larger than 64 KiB");
+                "merged with this node's copy, the root's OpenPGP certificate is larger than 64 "
+                "KiB, which is the limit");
   QUORATE_TRY(const Bytes before, store_.releases().certificate(id));
   if (all != before) QUORATE_CHECK(store_.releases().put_certificate(id, all));
   return revocation::Taken{merged.signatures.size(), {}, all != before};
@@ -47,7 +49,9 @@ Result<revocation::Taken> RootCertificates::take_openpgp(const Publish& call) {
 
 Result<revocation::Taken> RootCertificates::take_x509(const Publish& call, std::uint64_t now_s) {
   if (!call.signatures.empty())
-    return fail(Code::malformed, "a certificate must not have separate signatures");
+    return fail(
+        Code::malformed,
+        "a request to publish a root's X.509 certificate must not have separate signatures");
   QUORATE_TRY(const x509::Certificate received, x509::read_certificate(call.payload));
   const auto root = std::ranges::find_if(roots_.all(), [&](const auto& entry) {
     return !entry.second.record.terms.empty() && entry.second.record.public_key() == received.key;
@@ -84,7 +88,8 @@ Result<std::optional<x509::SignedChain>> RootCertificates::stored_chain(const Ro
 // result.
 Result<revocation::Taken> RootCertificates::take_chain(const Publish& call, std::uint64_t now_s) {
   if (!call.signatures.empty())
-    return fail(Code::malformed, "a chain must not have separate signatures");
+    return fail(Code::malformed,
+                "a request to publish a root's X.509 chain must not have separate signatures");
   QUORATE_TRY(const x509::SignedChain received, x509::decode_chain(call.payload));
   const Root* const root = roots_.find(received.root_id);
   if (root == nullptr || root->record.terms.empty())

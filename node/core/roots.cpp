@@ -76,7 +76,7 @@ Status Roots::load(const Now& now) {
 }
 
 Status Roots::check_read() const {
-  if (are_old_) return fail(Code::io, "this node can't read its roots");
+  if (are_old_) return fail(Code::io, "this node can't read its roots from its database");
   return Done{};
 }
 

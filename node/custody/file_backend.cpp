@@ -267,7 +267,7 @@ Status initialize(const path& directory, ByteView passphrase, const Argon2Cost& 
   if (std::filesystem::exists(header_path(directory), ignored) ||
       std::filesystem::exists(keys_path(directory), ignored)) {
     return fail(Code::configuration,
-                directory.string() + " holds custody already: nothing was changed");
+                directory.string() + " already holds the key files of a node: nothing was changed");
   }
   Header header{cost, {}, {KeyKind::seal, {}}, {}};
   entropy.fill(header.salt);
@@ -344,7 +344,9 @@ Result<Bytes> read_file(const path& source, std::size_t limit) {
     if (bytes_read == 0) break;
     size += static_cast<std::size_t>(bytes_read);
   }
-  if (size > limit) return fail(Code::io, source.string() + " is too large");
+  if (size > limit)
+    return fail(Code::io, source.string() + " is too large for a key custody file: the limit is " +
+                              std::to_string(limit) + " bytes");
   content.resize(size);
   return content;
 }

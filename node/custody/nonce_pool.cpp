@@ -82,8 +82,10 @@ Result<std::size_t> NoncePool::room(const NonceOwner& owner, std::size_t wanted,
       std::min({wanted, max_for(owner) - held(owner) + evictable, free_slots_.size() + evictable});
   if (count == 0) {
     QUORATE_REACHED("pool: full");
-    return fail(Code::busy, held(owner) == 0 ? "this node has reached its limit of unused nonces"
-                                             : "this client already has enough unused nonces");
+    return fail(Code::busy, held(owner) == 0
+                                ? "this node has reached its limit of unused nonces"
+                                : "this client has reached its limit of unused nonces on this "
+                                  "node; it gets more when it uses them or they expire");
   }
   return count;
 }

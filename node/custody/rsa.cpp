@@ -182,7 +182,8 @@ Result<std::optional<Accusation>> Custody::rsa_check_deals(const RsaCombineOrder
 
 Result<RsaDraft> Custody::rsa_combine(const RsaCombineOrder& order, const rsa::Sharing& next) {
   QUORATE_TRY(const SubShares opened, open_sub_shares(backend_, order));
-  if (opened.accusation) return fail(Code::deal_invalid, "a dealer gave this node a wrong share");
+  if (opened.accusation)
+    return fail(Code::deal_invalid, "a dealer gave this node a wrong share of the RSA key");
   rsa::Share old_share{};
   if (order.share) {
     QUORATE_TRY(old_share, open_for_dealing(*order.share));

@@ -216,7 +216,9 @@ Status Archive::check_claim() {
   if (database_.server() == nullptr) return Done{};
   QUORATE_TRY(const std::uint64_t newest, newest_claim());
   if (newest == folder_.claim) return Done{};
-  return fail(Code::io, "another process has begun to write in the archive meanwhile");
+  return fail(Code::io,
+              "another process has begun to write in the ledger's archive folder while this one "
+              "was archiving");
 }
 
 Result<std::uint64_t> Archive::complaints() { return read_count(database_, fact_of_complaints); }

@@ -47,7 +47,9 @@ Result<Cosigner::Answer> Cosigner::cosign(const CosignInput& incoming,
                                           std::uint64_t time_s) {
   QUORATE_TRY(const Opened opened, open_as_a_members(incoming.note, members));
   const Checkpoint& now = opened.checkpoint;
-  if (now.tree.size == 0) return fail(Code::malformed, "an empty ledger has nothing to cosign");
+  if (now.tree.size == 0)
+    return fail(Code::malformed,
+                "the checkpoint to cosign has the size 0: an empty ledger has nothing to cosign");
   QUORATE_TRY(const std::optional<StoredCheckpoint> before, held(opened.identity));
 
   Answer answer;

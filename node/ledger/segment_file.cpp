@@ -130,7 +130,9 @@ Result<PartWriter> PartWriter::create(const ArchiveFolder& folder, const Segment
 
 Status PartWriter::add(ByteView content, const Hash& hash) {
   QUORATE_INVARIANT(added_ < parts_);
-  if (content.size() > largest_part) return fail(Code::io, name_.string() + " would be too large");
+  if (content.size() > largest_part)
+    return fail(Code::io,
+                name_.string() + " would be too large for a segment file of the ledger's archive");
   if (!content.empty()) QUORATE_CHECK(file_->write_at(end_, content));
   encoding::Writer entry;
   append(head_, entry.u64(end_).u64(content.size()).raw(hash).bytes());

@@ -106,7 +106,7 @@ Status make_context(const prober::Query& query, DnsContext& owned_context) {
   const std::lock_guard lock(contexts_mutex);
   owned_context.reset(ub_ctx_create());
   ub_ctx* const context = owned_context.get();
-  if (context == nullptr) return fail(Code::io, "libunbound can't make a context");
+  if (context == nullptr) return fail(Code::io, "libunbound can't create a DNS resolver context");
   QUORATE_CHECK(accepted(ub_ctx_debugout(context, nullptr), "to be silent"));
   // Only a query on a thread of its own can be given up.
   QUORATE_CHECK(accepted(ub_ctx_async(context, 1), "a thread"));

@@ -93,7 +93,8 @@ Result<prober::Answer> perform(const Get& get, const Deadline& deadline) {
   const Owned<curl_slist, curl_slist_free_all> connect_to(
       curl_slist_append(nullptr, connect_rule.c_str()));
   const Owned<CURL, curl_easy_cleanup> curl(curl_easy_init());
-  if (!curl || !connect_to) return fail(Code::io, "libcurl can't begin a transfer");
+  if (!curl || !connect_to)
+    return fail(Code::io, "libcurl can't begin a transfer for the http-01 challenge");
 
   Fetching fetching{curl.get(), &deadline};
   bool is_set = true;
@@ -121,7 +122,9 @@ Result<prober::Answer> perform(const Get& get, const Deadline& deadline) {
   set(CURLOPT_NOPROGRESS, 0L);
   set(CURLOPT_XFERINFOFUNCTION, &is_given_up);
   set(CURLOPT_XFERINFODATA, &fetching);
-  if (!is_set) return fail(Code::io, "libcurl refuses an option");
+  if (!is_set)
+    return fail(Code::io,
+                "libcurl refuses an option that the prober needs for the http-01 challenge");
 
   const CURLcode code = curl_easy_perform(curl.get());
   if (fetching.answer) return *std::move(fetching.answer);

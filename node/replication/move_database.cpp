@@ -382,7 +382,8 @@ class Mover {
     QUORATE_TRY(const std::optional<Origin> found, origin_of(database_));
     if (!found || found->origin != plan_.origin || !std::ranges::equal(found->copy, barred_for)) {
       return fail(Code::configuration,
-                  "this database does not have the copy that the node has moved to");
+                  "this database does not have the copy that the node has moved to; give --to the "
+                  "same database as in the earlier `quorate-node database move`");
     }
     is_enabled_ = found->is_enabled;
     QUORATE_TRY(copy_, Store::open(std::move(unopened_)));

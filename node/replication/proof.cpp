@@ -210,10 +210,13 @@ Status ProofFile::save(const Proof& proof) {
   if (file_ && proof == proof_) return Done{};
   if (proof.others.size() > max_others) {
     return fail(Code::io, path_.string() + " has no room for " +
-                              std::to_string(proof.others.size()) + " other replicas");
+                              std::to_string(proof.others.size()) +
+                              " other replicas: the limit is " + std::to_string(max_others));
   }
   const Bytes slot = encode_slot(++sequence_, encode_body(origin_, name_, proof));
-  if (slot.size() > slot_bytes) return fail(Code::io, path_.string() + " has no room for a proof");
+  if (slot.size() > slot_bytes)
+    return fail(Code::io, path_.string() + " has no room for a proof of this size: the limit is " +
+                              std::to_string(slot_bytes) + " bytes");
   if (!file_ || !write_in_place(slot)) QUORATE_CHECK(rewrite_file(slot));
   proof_ = proof;
   return Done{};

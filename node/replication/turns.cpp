@@ -497,7 +497,9 @@ Status Replica::LockedTransactions::complete_transaction() {
     const bool has_lost_records =
         proof.tree.size > 0 && pending_.tree.size <= proof.tree.size && pending_.tree != proof.tree;
     if (has_lost_records && !QUORATE_PLANTED(unproved_connection)) {
-      return fail(Code::io, "the ledger was changed by somebody who did not have the lock");
+      return fail(Code::io,
+                  "the ledger was changed without the replicas' lock: the database no longer has "
+                  "the records that this replica has seen");
     }
   }
   if (is_row_unwritten_ || pending_.settings) {

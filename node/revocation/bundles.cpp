@@ -212,7 +212,8 @@ class BundleTaker {
     if (trusted) {
       if (*trusted == statement::bundle_hash(envelope.payload)) return Done{};
       return fail(Code::field_not_allowed,
-                  "this is not the bundle that the operator trusts by its hash");
+                  "this is not the bundle that the operator trusts by its hash; first publish the "
+                  "one named with `quorate-node bundle trust`");
     }
     if (bundle.version != 1) {
       return fail(Code::field_not_allowed, "version: this node holds no bundle; publish version 1");
@@ -226,7 +227,8 @@ class BundleTaker {
       if (signature_of(own, message, envelope) != nullptr) return Done{};
     }
     if (knows_one) {
-      return fail(Code::signature_invalid, "not signed by a bundle root that this node knows");
+      return fail(Code::signature_invalid,
+                  "the trust bundle is not signed by a bundle root that this node knows");
     }
     return fail(Code::unknown_root,
                 "this node is a member of no bundle root; its operator can trust a first bundle"
@@ -331,7 +333,9 @@ Status TrustStore::trust_bundle(const Hash& sha256) {
   if (!versions.empty()) {
     QUORATE_TRY(const std::optional<BundleRow> first, rows.bundle(versions.front()));
     if (first && first->hash != sha256) {
-      return fail(Code::field_not_allowed, "this node's chain starts with another bundle already");
+      return fail(Code::field_not_allowed,
+                  "this node's chain starts with another bundle already, so a different first "
+                  "trust bundle can't be set");
     }
   }
   return rows.put_trusted_bundle(sha256);

@@ -344,7 +344,9 @@ Result<TrustStore::StoredDocument> TrustStore::held(const Wanted& wanted) {
   }
   const bool is_batch = wanted.type == statement::batch_type;
   if (wanted.type != statement::revocation_type && !is_batch)
-    return fail(Code::unknown_kind, "only revocation lists, batches and bundles are held");
+    return fail(Code::unknown_kind,
+                "the client asked for an unknown type of document: only revocation lists, batches "
+                "and bundles are held");
   Hash id{};
   if (wanted.root.size() != id.size() || wanted.number > (is_batch ? 0 : 1)) {
     return fail(Code::malformed,

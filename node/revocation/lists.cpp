@@ -63,8 +63,12 @@ Result<statement::Author> author_of(const Summary& known, const Envelope& envelo
       return fail(Code::unknown_root,
                   "this node's operator has told it to forget this root's lists");
     if (known.trusted_list_roots.empty())
-      return fail(Code::unknown_root, "this node does not trust any revocation root");
-    return fail(Code::signature_invalid, "not signed by a trusted revocation root");
+      return fail(Code::unknown_root,
+                  "this node does not trust any revocation root; its operator can add one with "
+                  "`quorate-node list trust`");
+    return fail(Code::signature_invalid,
+                "the revocation list is not signed by a trusted revocation root; the node's "
+                "operator can trust its root with `quorate-node list trust`");
   }
   return *std::move(author);
 }
@@ -296,7 +300,8 @@ Result<Taken> TrustStore::take_list(const Envelope& envelope, const HandedBatche
 
 Result<Taken> TrustStore::take_batch(const Envelope& envelope, const ByteArray<32>& client) {
   if (!envelope.signatures.empty())
-    return fail(Code::malformed, "a batch must not have separate signatures");
+    return fail(Code::malformed,
+                "a published batch of revoked certificates must not have separate signatures");
   QUORATE_CHECK(statement::decode_batch(envelope.payload));
   QUORATE_CHECK(summary());
   const Hash hash = statement::batch_hash(envelope.payload);

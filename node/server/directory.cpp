@@ -175,7 +175,9 @@ Result<std::unique_ptr<store::Store>> store_of_stopped(const std::filesystem::pa
   }
   std::error_code error;
   if (!std::filesystem::exists(sql::newest_generation(directory / "node.db"), error)) {
-    return fail(Code::configuration, directory.string() + " has no node.db");
+    return fail(Code::configuration,
+                directory.string() +
+                    " has no node.db; give the directory that `quorate-node init` created");
   }
   auto store = open_store(directory, config::NodeConfig());
   if (!store && store.error().code != Code::configuration) {

@@ -137,7 +137,8 @@ Result<Export> export_of(const setup::Folder& folder, const ByIssuer& ca_files) 
   for (const auto& [path, text] : folder.texts) {
     if (path == "node.toml" || path == people_folder) continue;
     if (!is_exported_path(path))
-      return fail(Code::configuration, "give " + printable(path) + " a name in ASCII first");
+      return fail(Code::configuration, "can't export a file with this name; give " +
+                                           printable(path) + " a name in ASCII first");
     std::string& plain = out.texts[path] = text::without_bom(text);
     if (plain.find('\n') != std::string::npos) std::erase(plain, '\r');
   }

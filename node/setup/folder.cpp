@@ -131,7 +131,8 @@ Status read_issuers_files(const fs::path& directory, const Changes& trial,
       files.pinned_keys[issuer.name] = *changed->second;
     } else {
       return fail(Code::configuration, called(directory, issuer.keys_file) +
-                                           " holds the keys of the issuer " + issuer.name);
+                                           " can't be removed: it holds the keys of the issuer " +
+                                           issuer.name);
     }
   }
   return Done{};
@@ -256,7 +257,8 @@ Result<std::set<std::string>> names_in(const fs::path& folder) {
        entry.increment(failed)) {
     names.insert(entry->path().filename().string());
     if (names.size() > max_people + max_other_files)
-      return fail(Code::configuration, folder.string() + " has too many files");
+      return fail(Code::configuration, folder.string() + " has too many files: the limit is " +
+                                           std::to_string(max_people + max_other_files));
   }
   if (failed)
     return fail(Code::configuration, "can't read " + folder.string() + ": " + failed.message());

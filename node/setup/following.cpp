@@ -56,8 +56,9 @@ Result<std::string> shared_form(const policy::SectionText& section, const std::s
   if (section.type.empty()) {
     QUORATE_TRY(const settings::Section top, settings::Section::parse(section.text, file));
     if (top.keys().size() <= 1) return std::string();
-    return fail(Code::field_not_allowed,
-                file + ": begin each section with a line such as [[profile]]");
+    return fail(Code::field_not_allowed, file +
+                                             ": can't share sections written as inline tables; "
+                                             "begin each section with a line such as [[profile]]");
   }
   if (section.type != "group") return "\n" + std::string(section.text) + "\n";
   std::string_view keys = section.text;

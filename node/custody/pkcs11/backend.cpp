@@ -167,7 +167,8 @@ class TokenBackend final : public Backend, private ResidentShares {
     const bool was_call_late = engine_->has_late_call();
     if (key.kind == KeyKind::share) QUORATE_CHECK(destroy_resident(key));
     QUORATE_CHECK(sealing().shares == Sealing::Shares::seal_key ? is_well() : destroy_own(key));
-    if (was_call_late) return fail(Code::token_busy, "the token has not finished an earlier call");
+    if (was_call_late)
+      return fail(Code::token_busy, "the PKCS#11 token has not finished an earlier call");
     return Done{};
   }
 

@@ -39,7 +39,9 @@ constexpr std::size_t max_mac_key_length = 512;
 Result<WrapVariant> way_of(std::uint8_t number) {
   const WrapVariant variant{number};
   if (std::find(every_way.begin(), every_way.end(), variant) == every_way.end()) {
-    return fail(Code::io, "the token seals in a way that this release does not know");
+    return fail(Code::io,
+                "the node's secrets are sealed with a key wrap mode that this release does not "
+                "know; run the release that created the node, or a newer one");
   }
   return variant;
 }
@@ -56,7 +58,9 @@ Result<Sealing> read_sealing(Reader reader) {
   if (is_longer) {
     QUORATE_TRY(const std::uint8_t shares, reader.u8("shares"));
     if (shares > 1)
-      return fail(Code::io, "shares are sealed in a way that this release does not know");
+      return fail(Code::io,
+                  "the node's shares are sealed in a way that this release does not know; run the "
+                  "release that created the node, or a newer one");
     sealing.shares = shares == 0 ? Sealing::Shares::own_keys : Sealing::Shares::seal_key;
     QUORATE_TRY(const std::uint8_t length, reader.u8("label"));
     QUORATE_TRY(const ByteView label, reader.raw(length, "label"));

@@ -43,7 +43,9 @@ Result<Site> log_in(void* functions, const TokenUri& token, const Pin& pin, cons
   QUORATE_TRY(const Slot slot, find_token(functions, token));
   if (slot.pin == PinState::locked) return fail(Code::pin_locked, pin_is_locked);
   if (slot.pin == PinState::final_try) {
-    return fail(Code::pin_refused, "the token has one try left before it locks the PIN");
+    return fail(Code::pin_refused,
+                "the token has one try left before it locks the PIN, so no login was tried; reset "
+                "its counter by logging in with the token's own tool and the right PIN");
   }
   Answer<Session> session =
       Session::open(functions, slot.id, use.generation(), std::make_shared<const Sealing>());

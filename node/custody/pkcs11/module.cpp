@@ -75,7 +75,9 @@ Status Module::restart(std::uint64_t seen_generation, Wait wait) {
   if (generation_ != seen_generation && state_ != State::down) return Done{};
   gate_ = Gate::closing;  // Block new users while the current ones finish.
   const bool is_idle = changed_.wait_for(lock, wait, [&] { return users_ == 0; });
-  Status started = fail(Code::token_suspect, "a call to the token has not returned");
+  Status started =
+      fail(Code::token_suspect,
+           "a call to the token has not returned, so the PKCS#11 module can't be restarted");
   if (is_idle) {
     if (state_ == State::ours) table(functions_).C_Finalize(nullptr);
     started = initialize();

@@ -111,7 +111,10 @@ Result<std::string> serial_of_only_token(const path& tokens) {
     if (c != '-') digits += c;
   }
   if (digits.size() != 32)
-    return fail(Code::tool_failed, "an unexpected folder in " + tokens.string());
+    return fail(
+        Code::tool_failed,
+        "can't read the new SoftHSM token's serial: found a folder whose name is not a UUID in " +
+            tokens.string());
   return digits.substr(16);
 }
 
