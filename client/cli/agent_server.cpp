@@ -377,7 +377,8 @@ Result<Listening> listen_at(const std::filesystem::path& path) {
   OpenFile lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600));
   if (lock.number() < 0) return failed();
   if (!lock_file(lock, IfLocked::give_up)) {
-    return fail(Code::configuration, "an agent runs at " + display(path) + " already");
+    return fail(Code::configuration, "another agent is already listening on " + display(path) +
+                                         "; stop it, or use another socket");
   }
   QUORATE_TRY(OpenFile socket, net::listen_at(path, 0600));
   if (::fcntl(socket.number(), F_SETFL, O_NONBLOCK) != 0) return failed();

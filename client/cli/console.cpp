@@ -119,7 +119,7 @@ CommandResult<Done> Console::confirm(const Question& question) const {
   std::ifstream terminal;
   if (question.is_input_read) terminal.open("/dev/tty");
   if (question.is_input_read ? !terminal.is_open() : isatty(STDIN_FILENO) != 1) {
-    return usage("a person at a terminal has to confirm this",
+    return usage("this command needs confirmation, but there is no terminal to ask on",
                  "in a script, --yes confirms it without asking");
   }
   std::cerr << "Type yes to " << question.act << " it: " << std::flush;

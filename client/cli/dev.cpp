@@ -78,7 +78,8 @@ CommandResult<Done> make_if_needed(const UpArguments& arguments,
   const std::size_t threshold = arguments.threshold.value_or(default_threshold);
   if (threshold > params.nodes)
     return usage("a threshold of " + std::to_string(threshold) +
-                 " needs as many nodes, but there are only " + std::to_string(params.nodes));
+                     " needs as many nodes, but there are only " + std::to_string(params.nodes),
+                 "lower --threshold, or raise --nodes");
   SystemEntropy entropy;
   QUORATE_CHECK(dev::make(quorum_dir, params, entropy, progress));
   return Done{};

@@ -93,17 +93,21 @@ cli::CommandResult<bool> sign_if_for_root(const std::string& name,
 
 cli::CommandResult<Done> check_call(const GpgCall& call, statement::Kind kind) {
   if (!call.unknown.empty())
-    return cli::usage("a root does not sign with gpg's option " + printable(call.unknown.front()));
+    return cli::usage("gpg's option " + printable(call.unknown.front()) +
+                          " is not supported when the key is a Quorate root",
+                      "leave that option out");
   if (call.keys.size() > 1)
-    return cli::usage("a root can't sign together with another key here",
+    return cli::usage("the gpg call names several keys, but a Quorate root must be the only one",
                       "`quorate sign --beside KEY` adds another key");
-  if (call.files.size() > 1) return cli::usage("a root signs only one file in each call");
+  if (call.files.size() > 1)
+    return cli::usage("the gpg call names several files, but a Quorate root signs only one",
+                      "call gpg once for each file");
   if (call.form == GpgCall::Form::message)
-    return cli::usage("a root makes only detached signatures", "--detach-sign");
+    return cli::usage("a root makes only detached signatures", "use --detach-sign");
   if (call.form == GpgCall::Form::clear && kind != statement::Kind::apt)
-    return cli::usage("--clearsign is only for apt's InRelease", "--detach-sign");
+    return cli::usage("--clearsign is only for apt's InRelease", "use --detach-sign");
   if (!call.status_fd.empty() && release::decimal(call.status_fd).value_or(UINT64_MAX) > INT_MAX)
-    return cli::usage("--status-fd takes a number");
+    return cli::usage("--status-fd takes the number of a file descriptor");
   return Done{};
 }
 
@@ -352,7 +356,9 @@ cli::CommandResult<bool> sign_as_ssh_keygen(cli::Client& client,
       std::ranges::find(roots, *key->ed25519_point(), &ceremony::EpochRecord::root_id);
   if (record == roots.end()) return false;
   if (!call.unknown.empty())
-    return cli::usage("a root does not sign with ssh-keygen's option " + printable(call.unknown));
+    return cli::usage("ssh-keygen's option " + printable(call.unknown) +
+                          " is not supported when the key is a Quorate root",
+                      "leave that option out");
   const cli::SignParams params{request, call.files, call.values['n']};
   for (const std::string& file : call.files) {
     const std::string target = file == "-" ? file : file + ".sig";

@@ -87,7 +87,9 @@ CommandResult<Done> aim_at_further_home(JoinParams& params) {
   QUORATE_TRY(const home::Roster first, home::load_roster(own.roster()));
   QUORATE_TRY(const NodeEntries other, read_node_entries(params.home.roster.front()));
   if (other.quorum.empty() || other.quorum == first.quorum)
-    return usage("--also needs a quorum with a name other than " + first.quorum);
+    return usage("--also needs a quorum with a name other than " + first.quorum +
+                     ", which you have joined already",
+                 "give the other quorum's link with --to, or its roster with --roster");
   params.home.home = other_homes(own) / other.quorum;
   params.name = defaults.name;
   QUORATE_TRY(params.key, own.requester_key({}));

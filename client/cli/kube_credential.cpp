@@ -48,11 +48,16 @@ CommandResult<Exit> run_kube(const KubeArguments& arguments, const Common& commo
                              const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   const std::string user = arguments.user.empty() ? client.defaults().name : arguments.user;
-  if (user.empty()) return usage("this home has no name", "give your name with --user");
+  if (user.empty())
+    return usage("the certificate needs a user name, and this client's home has no default name",
+                 "give your name with --user");
   const std::uint64_t now = now_s();
   QUORATE_TRY(const x509::Validity validity, x509_validity(arguments.validity, now));
   if (validity.valid_after > now || validity.valid_before < now + 300)
-    return usage("the certificate must begin now, and last five minutes or more", "try -V +1h");
+    return usage(
+        "-V must begin now and last five minutes or more, because kubectl uses the certificate at "
+        "once",
+        "try -V +1h");
   const std::vector options{arguments.request.root, arguments.request.profile, arguments.validity,
                             user};
   const std::string cache_key = joined(options, "\n") + "\n" + joined(arguments.groups, "\n");

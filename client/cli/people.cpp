@@ -21,7 +21,9 @@ struct AdmitArguments : AdmitParams {
 
 CommandResult<Exit> run_admit(const AdmitArguments& arguments, const Common& common,
                               const Console& console) {
-  if (arguments.adds && arguments.replaces) return usage("--add and --replace can't be combined");
+  if (arguments.adds && arguments.replaces)
+    return usage("--add and --replace can't be combined",
+                 "--add keeps the person's earlier keys, and --replace removes them");
   AdmitParams params = static_cast<const AdmitParams&>(arguments);
   if (arguments.adds) params.second_card = AdmitParams::SecondCard::add;
   if (arguments.replaces) params.second_card = AdmitParams::SecondCard::replace;
@@ -63,7 +65,7 @@ CommandResult<Exit> print_people(const PeopleArguments& arguments, const changes
                                  const Console& console) {
   const bool is_one = !arguments.name.empty();
   if (is_one && heads.of(arguments.name).number == 0)
-    return usage("no change has the name " + arguments.name,
+    return usage("nobody called " + arguments.name + " has been admitted or dismissed",
                  "`quorate request list` shows the pending ones");
   std::string text;
   Json people = Json::array();
@@ -88,7 +90,7 @@ CommandResult<Exit> print_people(const PeopleArguments& arguments, const changes
 CommandResult<Exit> run_people(const PeopleArguments& arguments, const Common& common,
                                const Console& console) {
   if (!arguments.name.empty() && !wire::is_person_name(arguments.name))
-    return usage(std::string("NAME has ") + wire::person_name_rule);
+    return usage(std::string("NAME is not a valid name: use ") + wire::person_name_rule);
   return with_session(common, console, [&](ChangeSession& session) -> CommandResult<Exit> {
     QUORATE_TRY(const changes::Heads* const heads, session.fetch_all());
     return print_people(arguments, *heads, console);

@@ -274,7 +274,8 @@ CommandResult<Exit> run_revoke(const RevokeArguments& arguments, const Common& c
   constexpr std::uint64_t most_hours = statement::longest_list_life_s / 3600;
   QUORATE_TRY(params.valid_s, parse_days(arguments.valid, most_hours));
   if (params.valid_s == 0 || params.valid_s > statement::longest_list_life_s) {
-    return usage("--valid is " + arguments.valid + ", but a list is valid for at most 7d");
+    return usage("--valid is " + arguments.valid +
+                 ", but a revocation list must be valid for more than 0s and at most 7d");
   }
   // Scripts are not asked.
   params.what.calls = !arguments.is_confirmed && console.style() != Style::json && has_terminal();

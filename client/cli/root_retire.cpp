@@ -20,7 +20,8 @@ std::string format_turned_away(const std::set<std::string>& clients) {
 CommandResult<Exit> run_take_back(const RetireArguments& arguments, const Common& common,
                                   const Console& console) {
   if (!arguments.from.empty() || !arguments.until.empty())
-    return usage("--take-back cancels every drill and retirement of the root, and takes no times");
+    return usage("--take-back cancels every drill and retirement of the root, and takes no times",
+                 "leave --from and --until out");
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const TakenBack result,
               take_back_retirements(client, arguments.name, arguments.signers.operator_key));

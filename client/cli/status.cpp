@@ -128,7 +128,7 @@ CommandResult<Exit> introduce_requester(const IntroduceArguments& arguments,
 CommandResult<Exit> introduce(const IntroduceArguments& arguments, const Common& common,
                               const Console& console) {
   if (!wire::is_person_name(arguments.name)) {
-    return usage(std::string("NAME has ") + wire::person_name_rule);
+    return usage(std::string("NAME is not a valid name: use ") + wire::person_name_rule);
   }
   if (has_terminal()) {
     console.note(

@@ -119,7 +119,9 @@ CommandResult<keys::Wiped> new_passphrase(const std::optional<Path>& file, const
                  "choose one, or use -o NAME.pem to write an unencrypted key");
   if (!file) {
     QUORATE_TRY(const keys::Wiped second, keys::prompt_passphrase("Repeat the passphrase: "));
-    if (second.expose_text() != first->expose_text()) return usage("the two passphrases differ");
+    if (second.expose_text() != first->expose_text())
+      return usage("the two passphrases differ",
+                   "run the command again, and type the same one twice");
   }
   if (!is_printable(first->expose_text()))
     console.warn("warning: Java opens PKCS#12 only with a passphrase in printable ASCII");
@@ -213,7 +215,8 @@ CommandResult<Exit> run_renewal(const X509Arguments& arguments, const Common& co
     return usage("--renew-in keeps the file's key and names, and writes into it",
                  "for another key or other names, ask for a new certificate without --renew-in");
   if (arguments.request.save && !arguments.then.empty())
-    return usage("--save renews nothing yet, so --then would not run");
+    return usage("--save only writes the request and renews nothing yet, so --then would not run",
+                 "leave --then or --save out");
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const RenewalResult result,
               renew_x509(client, arguments,

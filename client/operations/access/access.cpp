@@ -102,7 +102,9 @@ class AccessRun {
                                         {"Quorate-Challenge: " + challenge,
                                          "Quorate-Signature: " + ssh::to_base64(proof.blob())}));
     if (!from_hex_exactly<32>(token))
-      return usage(target_.site.url + " did not return a token, so it has no gateway");
+      return usage(
+          target_.site.url +
+          " did not return a session token, so it does not seem to be behind a Quorate gateway");
     return token;
   }
 
@@ -132,7 +134,9 @@ class AccessRun {
       QUORATE_CHECK(with_root(client_, statement::Kind::ssh_user, {}, Repeat::yes, certify));
     }
     QUORATE_TRY(std::string answer, post("certificate", fitting_certificate() + "\n" + envelope));
-    if (answer != "kept") return usage(target_.site.web_url() + " has no gateway");
+    if (answer != "kept")
+      return usage(target_.site.web_url() +
+                   " has no gateway: it did not confirm that it stored the SSH certificate");
     return answer;
   }
 

@@ -113,7 +113,8 @@ CommandResult<attestation::PossessedKey> key_of(const home::Home& home,
   const std::optional<ssh::PublicKey> known = public_half(key);
   if (known)
     return attestation::PossessedKey{attest::Params::Confirmation::ssh, known->fingerprint()};
-  return usage("which key will be shown at the gateway? " + key.string() + ".pub can't be read",
+  return usage("can't determine the key that you will present to the gateway: " + key.string() +
+                   ".pub can't be read",
                "name a public key, a certificate or a thumbprint with --cnf");
 }
 

@@ -154,7 +154,8 @@ CommandResult<LoadedPolicy> load_policy(const PolicyFile& policy, const ClientOp
     return LoadedPolicy{std::move(loaded), std::move(stored_trust)};
   }
   if (policy.bundle) {
-    return usage(name + " lists its roots itself, so --bundle would change nothing");
+    return usage(name + " lists its roots itself, so --bundle would change nothing",
+                 "leave --bundle out");
   }
   const auto beside = [folder = policy.file.parent_path()](const std::string& file) {
     return home::read_file(folder / file, policy_limit);

@@ -49,7 +49,7 @@ CommandResult<std::uint16_t> parse_code(const std::string& text) {
     const std::optional<Code> known = code_of_number(code);
     if (known && name(*known) == text) return static_cast<std::uint16_t>(code);
   }
-  return usage("there is no code " + text,
+  return usage("there is no refusal code " + text,
                manual_page("docs/reference/codes.md") + " lists them, with their numbers");
 }
 
@@ -148,9 +148,9 @@ CommandResult<ledger::Hash> whole_request_id(const Client& client, const std::st
     last = id;
   }));
   if (count == 1) return last;
-  return usage(
-      std::to_string(count) + " requests in the pulled ledgers have an id that begins like this",
-      "run `quorate audit pull`; `quorate audit export` shows the full ids");
+  return usage(std::to_string(count) +
+                   " requests in the pulled ledgers have an id that begins with the given digits",
+               "run `quorate audit pull`; `quorate audit export` shows the full ids");
 }
 
 // No node has to be trusted, because the id is the statement's hash.

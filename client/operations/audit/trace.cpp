@@ -63,7 +63,8 @@ Status check_is_statement_of(const Client& client, const Traced& traced, ByteVie
     const auto bytes = statement::to_be_signed(parsed, root.public_key(), root.terms);
     if (bytes && encoding::document(*bytes) == traced.document) return Done{};
   }
-  return fail(Code::order_invalid, "it is for another certificate");
+  return fail(Code::order_invalid,
+              "the statement is for another certificate than the one being traced");
 }
 
 // A node can write any evidence into its ledger. So that counts only if the traced certificate
@@ -214,7 +215,9 @@ CommandResult<Traced> trace_signature(std::string_view text, const Path& file,
   } else if (file.extension() == ".sig") {
     signed_file.replace_extension();
   } else {
-    return usage("what is " + display(file) + " a signature of?", "--file names that file");
+    return usage("can't tell which file " + display(file) +
+                     " is a signature of, because its name does not end in .sig",
+                 "--file names that file");
   }
   const Result<FileDigest> digest = digest_file(signed_file, {});
   if (!digest) return usage(digest.error().message, "--file names the file that was signed");
@@ -247,7 +250,8 @@ CommandResult<Traced> trace_request(const Path& file) {
     return traced;
   }
   const Result<ssh::PublicKey> root = statement::ed25519_root(statement.root_id);
-  if (!root) return usage("the request's root id is not a valid key");
+  if (!root)
+    return usage("the request file is damaged: its root id is not a valid Ed25519 public key");
   if (const auto bytes = statement::to_be_signed(statement, *root))
     traced.document = encoding::document(*bytes);
   return traced;

@@ -133,7 +133,8 @@ class RosterEdit {
   CommandResult<std::vector<RosterChange>> store() {
     const std::string file = home_.roster().string();
     if (written_.nodes.empty())
-      return usage(file + " would have no node", "add the new nodes first: `quorate roster add`");
+      return usage(file + " would have no node left after this change",
+                   "add the new nodes first: `quorate roster add`");
     std::string text = home::format(written_);
     QUORATE_CHECK(home::parse_roster(text, file));
     if (!text_.empty()) {

@@ -51,7 +51,8 @@ CommandResult<std::optional<ceremony::EpochRecord>> agreed_successor(
     if (!next || !next->is_due(now_s())) return newest;
     if (!passed.insert(next->by).second) {
       return command_error(
-          Error{Code::equivocation, "the successors of " + root.root + " lead back to " + next->by},
+          Error{Code::equivocation, "the successors of " + root.root + " lead back to " + next->by +
+                                        ", so they form a loop"},
           advice);
     }
     QUORATE_TRY(newest, client.newest_root(next->by, answers));

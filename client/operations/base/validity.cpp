@@ -59,7 +59,9 @@ Result<std::uint64_t> parse_date(std::string_view text) {
   const std::uint64_t minute = digits.size() > 8 ? number_at(digits, 10, 2) : 0;
   const std::uint64_t second = digits.size() > 12 ? number_at(digits, 12, 2) : 0;
   if (!day.ok() || int(day.year()) < 1970 || hour > 23 || minute > 59 || second > 59) {
-    return fail(Code::usage, "invalid time \"" + std::string(text) + "\"");
+    return fail(Code::usage,
+                "invalid time \"" + std::string(text) +
+                    "\": expected an existing date from 1970 on, as YYYYMMDD[HHMM[SS]][Z]");
   }
   const std::uint64_t second_of_day = (hour * 60 + minute) * 60 + second;
   if (!is_utc) return local_time(day, second_of_day);

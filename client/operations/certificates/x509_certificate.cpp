@@ -26,7 +26,10 @@ CommandResult<Path> new_key_file(const Path& target) {
   }
   file += ".key";
   if (file == target)
-    return usage(display(file) + " is where the key goes", "name the certificate NAME.pem");
+    return usage(
+        display(file) +
+            " is where the new private key is written, so the certificate needs another file",
+        "name the certificate NAME.pem");
   if (home::is_there(file))
     return usage(display(file) + " exists, and a key is never overwritten",
                  "to renew its certificate use --renew-in FILE, for other names use --csr, and for "
@@ -172,7 +175,9 @@ CommandResult<SigningResult> issue_pkcs12(Client& client, const X509Params& para
   if (home::is_there(target))
     return usage(display(target) + " exists, and a file with a key is never overwritten",
                  "move it away, or name another file with -o");
-  if (!new_key.passphrase) return usage(display(target) + " needs a passphrase");
+  if (!new_key.passphrase)
+    return usage(display(target) + " needs a passphrase, because it is a PKCS#12 file",
+                 "give it with --passphrase-file FILE");
   QUORATE_TRY(const Path key_path, new_key_file(target));
   QUORATE_TRY(const x509::NewKey key, x509::make_key(new_key.type));
   applicant.holder.key = key.public_key.blob();

@@ -23,7 +23,8 @@ CommandResult<Done> check_typed_names(const std::vector<std::string>& names) {
   for (const std::string& name : names) {
     if (!wire::is_person_name(name))
       return usage("`" + printable(name) + "` is not a valid name: use " + wire::person_name_rule);
-    if (!seen.insert(name).second) return usage(name + " is named twice");
+    if (!seen.insert(name).second)
+      return usage(name + " is named twice", "give each name only once");
   }
   return Done{};
 }
@@ -156,7 +157,9 @@ CommandResult<wire::PersonCard> read_card(const Path& file) {
 
 CommandResult<ChangeResults> admit(ChangeSession& session, const AdmitParams& params) {
   if (params.exported) return admit_export(session, params);
-  if (params.words.empty()) return usage("name a card's file, or somebody who is admitted");
+  if (params.words.empty())
+    return usage("nobody to admit was given",
+                 "name a card file that `quorate join` wrote, or a person who is admitted already");
   std::vector<std::string> names;
   std::map<std::string, wire::PersonCard> cards;
   for (const std::string& argument : params.words) {

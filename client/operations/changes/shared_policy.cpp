@@ -56,7 +56,8 @@ CommandResult<ChangeResults> propose_acme(ChangeSession& session, const AcmePara
   if (!origin) return usage("--url takes " + origin.error().message);
   QUORATE_TRY(const wire::PersonCard front_end, read_card(params.card));
   if (front_end.kind != wire::CardKind::server)
-    return usage("that is not the card which `quorate-acme init` wrote");
+    return usage("CARD is not an ACME front end's card",
+                 "name the file `card` that `quorate-acme init` wrote");
   policy::AcmeSettings settings = params.settings;
   settings.name = front_end.name;
   settings.host = origin->host;
@@ -96,7 +97,9 @@ CommandResult<ChangeResults> propose_successor(ChangeSession& session,
   QUORATE_TRY(const ceremony::EpochRecord old, session.client().root(params.root));
   QUORATE_TRY(const ceremony::EpochRecord next, session.client().root(params.by));
   if (old.purpose != next.purpose)
-    return usage(old.root + " and " + next.root + " have different purposes");
+    return usage(old.root + " and " + next.root +
+                     " have different purposes, so one root can't replace the other",
+                 "`quorate root list` shows the roots and their purposes");
   const std::string policy = session.fetch_policy();
   std::string from = params.renewals_from;
   for (const policy::SectionText& text : policy::split_sections(policy)) {

@@ -116,7 +116,8 @@ Result<Introduction> make_front_end(const QuorumFolder& quorum_dir, const AcmeSe
   nlohmann::json answer = json_or_null(output);
   if (!answer.is_object() || !answer["node_client"].is_string() ||
       !answer["policy_front"].is_string()) {
-    return fail(Code::tool_failed, "quorate-acme init did not say what the nodes must add");
+    return fail(Code::tool_failed,
+                "the JSON output of `quorate-acme init` lacks node_client or policy_front");
   }
   QUORATE_CHECK(append_to(quorum_dir.front_end() / "acme.toml", short_profile));
   return Introduction{answer["node_client"].get<std::string>() + "\n",
@@ -214,7 +215,10 @@ Result<std::optional<AcmeSetup>> load_acme(const QuorumFolder& quorum_dir) {
   };
   if (!saved.is_object() || !is_port("port") || !is_port("http_port") || !is_port("tls_port") ||
       !saved["resolver"].is_string()) {
-    return fail(Code::configuration, setup_file(quorum_dir).string() + " is damaged");
+    return fail(Code::configuration,
+                setup_file(quorum_dir).string() +
+                    " is damaged: expected JSON with port, http_port, tls_port and resolver; make "
+                    "a new quorum with another --dir");
   }
   const AcmeParams params{saved["http_port"].get<std::uint16_t>(),
                           saved["tls_port"].get<std::uint16_t>(),

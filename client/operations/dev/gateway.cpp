@@ -76,7 +76,8 @@ Result<LocalGateway> start_gateway(const QuorumFolder& quorum_dir, const Progres
   QUORATE_CHECK(run_ours("quorate", {"revoke", "--renew", "--home", quorum_dir.client(), "--key",
                                      quorum_dir.client() / "admin"}));
   if (!service.running() && !is_free(*port))
-    return fail(Code::usage, "another program has taken the gateway's address " + gateway.url);
+    return fail(Code::usage, "another program has taken the gateway's address " + gateway.url +
+                                 "; stop that program");
   QUORATE_TRY(gateway.service,
               launch(service, {"run", service.dir / "etc/quorate/gateway.toml"}, progress));
   QUORATE_CHECK(await(service, gateway.service, [&]() -> Status {

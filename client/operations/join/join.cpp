@@ -25,9 +25,10 @@ CommandResult<std::string> name_to_join_as(const JoinParams& params, const home:
                  "give yours first, as in `quorate join bob --roster roster.toml`");
   }
   if (!wire::is_person_name(chosen))
-    return usage(std::string("NAME has ") + wire::person_name_rule);
+    return usage(std::string("NAME is not a valid name: use ") + wire::person_name_rule);
   if (params.kind != wire::CardKind::person && !encoding::is_name(chosen))
-    return usage("only a person's name may have a dot or an underscore");
+    return usage("only a person's name may have a dot or an underscore",
+                 "name a server or timer with only a-z, 0-9 and -");
   if (!defaults.name.empty() && defaults.name != chosen) {
     return usage(
         "the home " + display(home.folder()) + " belongs to " + defaults.name,
@@ -124,7 +125,8 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
     is_administrator = last->requests_admin_role;
   }
   if (is_administrator && kind != wire::CardKind::person)
-    return usage("only a person can be an administrator, not a server or timer");
+    return usage("only a person can be an administrator, not a server or timer",
+                 "leave --admin out");
   QUORATE_TRY(const Path key, key_to_join_with(params.key ? params.key : defaults.key, kind, home));
 
   QUORATE_TRY(MadeHome new_home, make_home(params.home));

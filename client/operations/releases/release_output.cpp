@@ -69,7 +69,8 @@ struct ReleaseWriter {
     if (asked.kind == Kind::rpm && target() == "-")
       return usage("a package can't be written to standard output", "name a file with -o");
     if (options.inline_output == "-" || options.inline_output == target())
-      return usage("--inline needs a file of its own");
+      return usage(
+          "--inline needs a file of its own, not standard output or the detached signature's file");
     if (lacks_list()) QUORATE_CHECK(check_target(file, overwrite()));
     if (inline_target() &&
         release::without_trailing_blanks(release_text(asked)) != release_text(asked)) {
@@ -80,7 +81,8 @@ struct ReleaseWriter {
     if (asked.kind == Kind::minisign) {
       QUORATE_TRY(minisign_public, minisign_key(client, record));
     } else if (asked.kind == Kind::nix) {
-      if (file == "-") return usage("a .narinfo can't be read from standard input");
+      if (file == "-")
+        return usage("a .narinfo can't be read from standard input", "name its file");
       QUORATE_TRY(options.key_name, nix_key_name(client, record, options.key_name));
     } else {
       QUORATE_TRY(const openpgp::KeyringEntry entry, openpgp_key(client, record));
@@ -218,14 +220,17 @@ ReleaseSignature signature_over(ByteView message, ByteView signature) {
 
 CommandResult<ReleaseSignatures> openpgp_signatures(const openpgp::Packets& packets,
                                                     ByteView data) {
-  if (packets.size() > max_traced_signatures) return usage("it has more than 256 signatures");
+  if (packets.size() > max_traced_signatures)
+    return usage("the OpenPGP file has more than 256 signatures, which is too many to trace");
   std::vector<ReleaseSignature> all;
   std::size_t total_bytes = 0;
   for (const openpgp::Packet& packet : packets) {
     const auto parsed = parse_signature(packet);
     if (!parsed || parsed->value.empty()) continue;
     if (total_bytes > most_traced_bytes)
-      return usage("it has too many RSA signatures for its size");
+      return usage(
+          "the OpenPGP file has too many RSA signatures for its size: tracing them would take more "
+          "than 32 MiB of signed data");
     all.push_back({parsed->message(data), parsed->value});
     total_bytes += all.back().message.size();
   }
@@ -301,7 +306,7 @@ CommandResult<ReleaseSignatures> release_signatures(std::string_view content, co
   if (const auto narinfo = nix::parse_narinfo(content);
       narinfo && !is_detached && !content.starts_with("object ") && !content.starts_with("-----")) {
     if (narinfo->signatures.size() > max_traced_signatures)
-      return usage("it has more than 256 signatures");
+      return usage("the .narinfo has more than 256 signatures, which is too many to trace");
     for (const nix::Named& named : narinfo->signatures)
       all.push_back(signature_over(bytes_of(fingerprint(narinfo->info)), named.bytes));
     return all;

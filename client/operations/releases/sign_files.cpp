@@ -70,7 +70,10 @@ CommandResult<Done> check_sign_params(const SignParams& params, const ceremony::
     return usage("--app-version is for a root of purpose minisign");
   if (!params.hash.empty() &&
       (kind != statement::Kind::sums || std::ranges::all_of(params.files, is_meant_as_list)))
-    return usage("--hash is for files that a root of purpose sums is to list");
+    return usage(
+        "--hash is only for a root of purpose sums, when it makes a new list of hashes from the "
+        "given files",
+        "leave --hash out");
   if (!is_release(kind)) return Done{};
   if (params.name_space != "file")
     return usage("--namespace is for a root of purpose file, and " + record.root + " has " +
@@ -426,7 +429,8 @@ CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
   if (kind == Kind::nix && for_one.empty() && !params.request.waits)
     return sign_cache(client, record, params);
   if (kind == Kind::nix && !home::is_there(files.front()))
-    return usage((for_one.empty() ? "--wait" : for_one) + " is for one .narinfo file");
+    return usage((for_one.empty() ? "--wait" : for_one) +
+                 " is for one .narinfo file, not for a whole Nix cache");
   const auto function = params.hash == "sha512" ? HashFunction::sha512 : HashFunction::sha256;
   const auto prepare = [&](const Path& file) -> CommandResult<SigningJob> {
     if (kind == Kind::file) return file_job(client, record, params, file);

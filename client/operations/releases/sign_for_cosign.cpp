@@ -18,7 +18,8 @@ CommandResult<statement::Cosign> read_cosign_message(const Path& file) {
     return command_error(
         {message.error().code, "can't take cosign's message: " + message.error().message}, advice);
   if (message->empty())
-    return usage("the call has no message, and nodes never sign a bare digest", advice);
+    return usage("cosign passed no message to the plugin, and nodes never sign a bare digest",
+                 advice);
   Result<statement::Cosign> body = statement::cosign_body(bytes_of(*message));
   if (body) return *std::move(body);
   return command_error(
@@ -30,7 +31,7 @@ CommandResult<statement::Cosign> read_cosign_message(const Path& file) {
 }  // namespace
 
 CommandResult<ceremony::EpochRecord> cosign_root(Client& client, const std::string& name) {
-  if (name.empty()) return usage("the key names no root", "write it as quorate://ROOT");
+  if (name.empty()) return usage("cosign's --key names no root", "write it as quorate://ROOT");
   QUORATE_TRY(ceremony::EpochRecord record, client.root(name));
   if (fits_purpose(statement::Kind::cosign, record.purpose)) return record;
   return usage("the root " + name + " has the purpose " + record.purpose + ", not cosign",

@@ -132,7 +132,8 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   const bool is_signed_release = is_release(kind) && !is_own_certificate;
   QUORATE_CHECK(check_release_options(params.written, kind));
   if (params.signed_file && !is_signed_release)
-    return usage("--file is for releases", "-o names the output");
+    return usage("--file is for releases, and this request does not sign a file",
+                 "-o names the output");
   if (output) QUORATE_CHECK(check_is_no_input(target, {params.file}, params.credentials));
   const bool has_holder = holder_of(statement) != nullptr;
   if (has_holder) QUORATE_CHECK(x509_format_without_key(target));
@@ -199,7 +200,9 @@ CommandResult<Completion> complete_by_id(Client& client, const std::string& digi
     QUORATE_TRY(const WaitingRequest waiting, find_waiting(client, digits));
     if (waiting.loaded.request.evidence.empty())
       return rejection(CommandCode::unknown_request,
-                       "there are no requester credentials in the request " + digits);
+                       "there are no requester credentials in the request " + digits +
+                           ", so it can't be sent from here",
+                       "have its requester run `quorate request sign " + digits + "`");
     file = pending_file(client, waiting.loaded.request);
     QUORATE_CHECK(home::write_request(*file, waiting.loaded.request, home::Existing::replace));
   }

@@ -93,8 +93,8 @@ CommandResult<Done> check_stored_by_all(ListRoot& root,
   for (const home::Node& node : targets) {
     const revocation::Shown& node_state = root.lists->exchange().shown(node, root_id);
     if (node_state.newest.contains(document)) continue;
-    const Error error =
-        node_state.problem.value_or(Error{Code::field_not_allowed, "it holds another list"});
+    const Error error = node_state.problem.value_or(
+        Error{Code::field_not_allowed, "it holds a different revocation list from the newest one"});
     lacking.nodes.push_back({node.name, error.code, error.message});
   }
   if (lacking.nodes.empty()) return Done{};
@@ -152,7 +152,8 @@ CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& 
   const std::uint64_t until = std::min(old.until, now_s() + statement::longest_entry_life_s);
   if (until <= now_s())
     return usage(
-        "the old revocations would be dropped at once, because their expiry is in the past");
+        "the old revocations would be dropped at once, because their expiry is in the past",
+        "give --old-leaves-end a time in the future");
   QUORATE_TRY(ListRoot root, fetch_lists(client, old.list_root));
   const statement::Entries& listed = root.lists->lists().entries(root.record.root_id());
   revocation::Goal goal{{}, {}, revocation::Goal::Signing::when_needed};
@@ -160,7 +161,8 @@ CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& 
     RevocationEntry entry{statement::RevocationType::person, until,
                           statement::entry_value({old.root_id, serial})};
     if (!certificate_in(entry))
-      return usage(entry.value + " can't go on a list: a serial has 1 to 20 bytes");
+      return usage(entry.value +
+                   " from the old CRL can't go on the revocation list: a serial has 1 to 20 bytes");
     // An end that is counted from now moves with each run, so up to a day later is no change.
     const std::uint64_t held_until = listed.find(entry.type, entry.value).until;
     if (held_until == 0 || held_until + x509::day_s < until)

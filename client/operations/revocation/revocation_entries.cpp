@@ -145,7 +145,8 @@ CommandResult<Done> check_options(const ToRevoke& wanted,
   for (const RevocationTarget& target : targets) {
     const revocation::Reading& read = target.reading;
     if (std::ranges::count(wanted.spared, read.what.value) > 0)
-      return usage(printable(target.typed) + " is both named and left out by --except");
+      return usage(printable(target.typed) + " is both named and left out by --except",
+                   "remove it from what to revoke, or from --except");
     has_key = has_key || read.what.type == RevocationType::key;
   }
   if (wanted.takes_issued && !has_key)

@@ -178,7 +178,8 @@ CommandResult<OperatorResult> accept_ceremony(Client& client, const AcceptParams
   if (params.file) {
     QUORATE_TRY(const ceremony::Shown summary, ceremony::show(file.body, {}, {}));
     if (!typed.empty() && !ceremony::id_as_typed(typed, {summary.id}))
-      return usage("the file is for another ceremony: " + to_hex(summary.id));
+      return usage("the --from file is for another ceremony: " + to_hex(summary.id),
+                   "leave the ceremony's id out, or name that ceremony's file");
     typed = to_hex(summary.id);
     if (params.sends_nothing) {
       QUORATE_CHECK(add_acceptance(client, params, file));

@@ -102,7 +102,8 @@ CommandResult<Bytes> terms_of(const CaConstraintParams& params, std::string_view
   QUORATE_TRY(constraints.validity,
               x509_validity(params.validity.empty() ? "+10y" : params.validity, now_s()));
   if (constraints.validity.valid_after > now_s())
-    return usage("a root is valid from the moment it is made", "give only the end with -V");
+    return usage("-V begins in the future, but a root is valid from the moment it is made",
+                 "give only the end with -V");
   return finished_constraints(std::move(constraints), params);
 }
 

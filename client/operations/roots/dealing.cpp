@@ -161,7 +161,8 @@ CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root, c
   const ceremony::Proposal& proposal = dealt->proposal;
   if (proposal.root != root || proposal.kind != kind)
     return usage(display(file) + " is for `quorate root " + std::string(name(proposal.kind)) + " " +
-                 proposal.root + "`");
+                     proposal.root + "`, not for this command",
+                 "run that command, or name another file with --dealt");
   const home::Proposals proposals(client.home());
   if (!home::is_there(proposals.path(id(proposal)))) {
     QUORATE_TRY(const auto earlier, proposals.dealt());
@@ -226,8 +227,10 @@ CommandResult<Dealer> offline_dealer(const keys::Source& source) {
 
 CommandResult<Done> check_dealer(const Dealer& dealer, const ceremony::Proposal& proposal) {
   if (proposal.is_rsa() != dealer.format.empty())
-    return usage("the proposal is for a different kind of key than this dealer has",
-                 "to import a key, start the dealer with --from FILE");
+    return usage(
+        "the proposal is for a different kind of key than this dealer has: one is RSA, the other "
+        "Ed25519",
+        "to import a key, start the dealer with --from FILE");
   if (dealer.format.empty()) return Done{};
   return check_key_purpose(proposal.purpose, dealer.format);
 }

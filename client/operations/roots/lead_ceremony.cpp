@@ -325,7 +325,8 @@ CommandResult<Done> endorse(const Client& client, const Signers& signers,
   }
   for (ToEndorse& item : all) {
     if (item.by_key.size() > ceremony::max_administrators)
-      return usage("at most 16 administrators can sign");
+      return usage("at most 16 administrators can sign a proposal",
+                   "give fewer --admin-key and --admin-signature options");
     for (const Bytes& blob : item.known) {
       const Result<ssh::Sshsig> signature = ssh::Sshsig::parse_blob(blob);
       if (item.by_key.size() < ceremony::max_administrators && signature &&

@@ -65,7 +65,8 @@ CommandResult<TypedReplacements> typed_replacements(const Client& client,
     QUORATE_TRY(const ed25519::Point comes,
                 typed_newcomer(client, argument.substr(mark + 1), typed.files));
     if (!named.insert(leaves).second || !named.insert(comes).second)
-      return usage("--replace names a node twice");
+      return usage("--replace names a node twice",
+                   "each node may appear only once, as OLD or as NEW");
     typed.all.push_back({leaves, comes});
   }
   return typed;

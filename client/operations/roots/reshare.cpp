@@ -203,10 +203,10 @@ CommandResult<Done> bring_lists(Client& client, home::TrustStore& stored_trust,
     if (std::ranges::count(members, node.identity) == 0) continue;
     const auto lacking = revocation::lacking_list(lists->exchange(), node, roots, now_s());
     if (!lacking) continue;
-    const Error error =
-        lists->exchange()
-            .shown(node, *lacking)
-            .problem.value_or(Error{Code::field_not_allowed, "it does not hold the newest list"});
+    const Error error = lists->exchange()
+                            .shown(node, *lacking)
+                            .problem.value_or(Error{Code::field_not_allowed,
+                                                    "it does not hold the newest revocation list"});
     names.push_back(node.name);
     out.nodes.push_back({node.name, error.code, error.message});
     if (error.code != Code::unknown_root && error.code != Code::signature_invalid) continue;
@@ -455,9 +455,10 @@ CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {
     const home::RootAtNode* root = snapshot == nullptr ? nullptr : snapshot->root(pinned.root_id());
     if (root != nullptr && root->record == record) continue;
     if (snapshot == nullptr && !client.options().nodes.empty()) continue;
-    const Error error = snapshot != nullptr && snapshot->problem
-                            ? *snapshot->problem
-                            : Error{Code::epoch_behind, "it does not report this epoch"};
+    const Error error =
+        snapshot != nullptr && snapshot->problem
+            ? *snapshot->problem
+            : Error{Code::epoch_behind, "it does not report the root's current epoch"};
     out.nodes.push_back({node_name(client.roster(), member.identity), error.code, error.message});
   }
   if (out.nodes.empty()) return done;

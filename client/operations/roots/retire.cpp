@@ -96,7 +96,8 @@ CommandResult<Retiring> find_retiring(Client& client, const std::string& name) {
     }
   }
   if (root.present.empty() && root.absent.empty())
-    return usage("--nodes names no member of " + name);
+    return usage("--nodes names no member of " + name,
+                 "`quorate root show " + name + "` shows the root's members");
   for (const rpc::NodeDescription& answer : snapshot.answers) {
     if (answer.description) warn_of_unfinished(client.observer(), answer, root.record);
     if (std::ranges::count(root.present, answer.node.identity) > 0)
@@ -222,7 +223,8 @@ CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
   std::size_t accepted_count = 0;
   for (StepAnswer& answer : answers) {
     if (answer.state == wire::CeremonyState::taken_back)
-      answer.refusal = Error{Code::ceremony_ended, "its operator has taken it back"};
+      answer.refusal = Error{Code::ceremony_ended,
+                             "its operator has cancelled the drill or retirement with --take-back"};
     if (!answer.refusal) ++accepted_count;
     if (answer.refusal && answer.refusal->code == Code::ceremony_ended) proposals.forget(id);
   }

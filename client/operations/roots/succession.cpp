@@ -234,7 +234,9 @@ CommandResult<RootParams> params_like(RootParams params, const EpochRecord& old,
   if (params.name == old.root)
     return usage("the new root needs a name of its own", "such as " + old.root + "-2");
   if (!params.purpose.empty() && params.purpose != old.purpose)
-    return usage(old.root + " has the purpose " + old.purpose, "leave --purpose out");
+    return usage("--like takes the purpose from the old root, and " + old.root +
+                     " has the purpose " + old.purpose,
+                 "leave --purpose out");
   params.purpose = old.purpose;
   if (!params.threshold) params.threshold = old.members.threshold;
   if (params.members.empty()) {

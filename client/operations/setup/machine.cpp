@@ -60,7 +60,7 @@ CommandResult<std::vector<Machine>> Machine::choose(const std::vector<changes::H
           "--ssh names your node's machine; if that has another name in --hosts, add --node NAME");
     if (std::ranges::count(machines, host->name,
                            [](const Machine& candidate) { return candidate.host().name; }) > 0)
-      return usage(host->name + " is named twice");
+      return usage(host->name + " is named twice by --node or --ssh");
     machines.push_back(
         Machine(*host, params.ssh.empty() ? "" : params.ssh[machines.size()], params));
   }

@@ -103,7 +103,9 @@ CommandResult<changes::QuorumSettings> settings_of(const NewQuorumParams& params
   QUORATE_TRY(settings.domain, policy::domain_as_typed(params.domain));
   if (count < 2 || count > statement::evidence_limit)
     return usage("--hosts takes 2 to 16 hosts; you need three to survive a failure");
-  if (settings.threshold > count) return usage("--threshold is more than the number of hosts");
+  if (settings.threshold > count)
+    return usage("--threshold is more than the number of hosts, which is " + std::to_string(count),
+                 "lower --threshold, or add nodes to --hosts");
   for (const std::string& typed : params.hosts) {
     QUORATE_TRY(changes::Host host, changes::parse_host(typed));
     if (std::ranges::any_of(settings.hosts, [&](const changes::Host& other) {
@@ -470,7 +472,9 @@ CommandResult<std::string> write_cards(const changes::Host& host,
   std::string codes;
   for (const std::string& text : {cards.operator_card, cards.timer}) {
     QUORATE_TRY(const wire::PersonCard person_card, wire::parse_person_card(text));
-    if (person_card.name == host.name) return usage("a node and its operator need different names");
+    if (person_card.name == host.name)
+      return usage("a node and its operator need different names",
+                   "choose another name with --as, or give the node one with NAME=HOST:PORT");
     QUORATE_CHECK(
         home::write_file(person_card.name + ".card", text, 0644, home::Existing::replace));
     files += person_card.name + ".card ";
@@ -511,7 +515,9 @@ CommandResult<NewQuorum> set_up_quorum(const ClientOptions& options, const Obser
 
 CommandResult<std::string> set_up_node(const ClientOptions& options, const Observer& observer,
                                        NewNodeParams params) {
-  if (!options.nodes.empty()) return usage("--nodes has no meaning here");
+  if (!options.nodes.empty())
+    return usage("--nodes has no meaning here",
+                 "leave it out: the argument HOST names the new node");
   QUORATE_TRY(const home::QuorumLink link, home::parse_link(params.link));
   QUORATE_TRY(const changes::Host host, changes::parse_host(params.host));
   if (link.roster.find(host.name) != nullptr)
@@ -542,7 +548,9 @@ CommandResult<std::string> set_up_node(const ClientOptions& options, const Obser
         if (!client.is_operator()) return not_yet(params.name + " is not in the group operators");
         QUORATE_TRY(const auto session, ChangeSession::open(client));
         if (session->root().root_id() != link.followed_root)
-          return usage("the nodes follow a different root from the one in the link");
+          return usage(
+              "the nodes follow a different root from the one in the link",
+              "ask an operator for the link that `quorate link` prints, and give it with --to");
         if (!session->fetch_heads({host.timer_name()}).of(host.timer_name()).is_present())
           return not_yet(host.timer_name() + " is not admitted");
         return Done{};

@@ -236,7 +236,8 @@ CommandResult<std::vector<RootParams>> usual_roots(const UsualRootsParams& param
                  "`quorate roster add CARD ...` adds them");
   if (!shared.threshold) shared.threshold = static_cast<std::uint16_t>(count / 2 + 1);
   if (*shared.threshold > count)
-    return usage("--threshold is more than the " + std::to_string(count) + " members");
+    return usage("--threshold is more than the " + std::to_string(count) + " members",
+                 "lower --threshold, or name more nodes with --members");
   std::vector<RootParams> roots;
   for (const UsualRoot& usual : usual_table) {
     if (std::ranges::count(params.without, usual.name) > 0) continue;
@@ -263,7 +264,8 @@ CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params) 
   out.folder = params.folder.value_or(Path(client.roster().quorum + "-public"));
   if (std::error_code absent;
       std::filesystem::equivalent(out.folder, client.home().folder(), absent))
-    return usage("the files to hand out need a folder other than the home, which has private keys");
+    return usage("the files to hand out need a folder other than the home, which has private keys",
+                 "name another folder with -o");
   QUORATE_CHECK(usual_roots(params, client.roster()));
   QUORATE_TRY(QuorumSnapshot snapshot, take_snapshot(client));
   QUORATE_CHECK(client.learn_roots(snapshot.answers));

@@ -68,7 +68,9 @@ Result<Bytes> build_crl(const home::Home& home, const ceremony::EpochRecord& rec
       const auto list,
       home::read_list(stored_trust.list_of(std::get<statement::Crl>(statement.body).list_root)));
   if (!list)
-    return fail(Code::field_not_allowed, "there is no revocation list here to make a CRL from");
+    return fail(Code::field_not_allowed,
+                "there is no revocation list in this home to make a CRL from; `quorate revoke "
+                "--renew` signs a current list and its CRLs");
   QUORATE_TRY(const auto contents, statement::parse_revocation(list->payload));
   return crl_to_be_signed(statement, issuer, list->payload,
                           stored_trust.folder().batches_of(contents));
@@ -172,7 +174,9 @@ Result<Bytes> build_krl(const home::Home& home, const statement::Statement& stat
   QUORATE_TRY(const home::TrustStore stored_trust, home::TrustStore::open(home));
   QUORATE_TRY(const auto list, home::read_list(stored_trust.list_of(statement.root_id)));
   if (!list) {
-    return fail(Code::field_not_allowed, "there is no revocation list here to make a KRL from");
+    return fail(Code::field_not_allowed,
+                "there is no revocation list in this home to make a KRL from; `quorate krl make` "
+                "fetches the list and signs a KRL");
   }
   return statement::krl_of(statement, list->payload, root_keys(stored_trust));
 }
