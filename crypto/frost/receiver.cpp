@@ -57,7 +57,9 @@ Result<Outcome> combine(std::span<const Commitments> deals, std::span<const Iden
     return deal.size() == threshold;
   });
   if (!is_same && !QUORATE_PLANTED(unchecked_threshold)) {
-    return fail(Code::wrong_participants, "the dealers committed to different thresholds");
+    return fail(
+        Code::wrong_participants,
+        "can't combine the ceremony's deals: the dealers committed to different thresholds");
   }
   Outcome outcome;
   for (std::size_t k = 0; k < threshold; ++k) {

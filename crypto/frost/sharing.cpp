@@ -46,7 +46,9 @@ Result<Commitments> next_commitments(Sharing sharing, const Commitments& base,
       continue;
     }
     if (deal.size() != dealt || deal.empty()) {
-      return fail(Code::wrong_participants, "the dealers committed to different thresholds");
+      return fail(
+          Code::wrong_participants,
+          "can't combine the ceremony's deals: the dealers committed to different thresholds");
     }
     const Scalar weight = weight_of(sharing, deals, dealer);
     for (std::size_t k = 0; k < dealt; ++k) {
@@ -64,7 +66,8 @@ Result<Commitments> next_commitments(Sharing sharing, const Commitments& base,
   }
   if (QUORATE_PLANTED(refresh_with_constant)) return commitments;
   if (commitments.front() != base.front() && !QUORATE_PLANTED(unchecked_dealt_constant)) {
-    return fail(Code::share_invalid, "these deals produce a different key");
+    return fail(Code::share_invalid,
+                "the ceremony's deals produce a different key than the root's public key");
   }
   return commitments;
 }
@@ -107,8 +110,9 @@ Status check_dealt_constant(const Commitments& base, Identifier dealer,
   if (QUORATE_PLANTED(unchecked_dealt_constant)) return Done{};
   const Result<Point> own = evaluate(base, dealer);
   if (own && !commitments.empty() && commitments.front() == *own) return Done{};
-  return fail(Code::share_invalid, "the secret that dealer " + std::to_string(dealer.number()) +
-                                       " deals is not its share");
+  return fail(Code::share_invalid, "invalid deal: the secret that dealer " +
+                                       std::to_string(dealer.number()) +
+                                       " deals is not its share of the root's key");
 }
 
 Result<Outcome> combine(Sharing sharing, const Commitments& base,

@@ -132,7 +132,7 @@ Status check_form(const Sharing& sharing) {
       modulus.remainder(2) == 0)
     return invalid_deal("the modulus is not an odd number of 2048, 3072 or 4096 bits");
   if (!is_quorum(shape.threshold, shape.members))
-    return invalid_deal("not 2 <= threshold <= members <= 32");
+    return invalid_deal("it must have 2 <= threshold <= members <= 32");
   const auto is_in_range = [&](const Bytes& number) {
     return !number.empty() && number.front() != 0 && Integer(number) < modulus;
   };
@@ -175,7 +175,7 @@ Status check_share(const Sharing& sharing, const Share& share) {
 Status check_stored_share(const Sharing& sharing, const Share& share) {
   const Shape shape = shape_of(sharing);
   if (share.holder == 0 || share.holder > shape.members)
-    return invalid_deal("it has no such member");
+    return invalid_deal("it has no member " + std::to_string(share.holder));
   if (share.secret.bits() == 0 || share.secret.bits() > sharing.share_bits)
     return invalid_deal("this member's share is out of range");
   const Integer key = Modulus(Integer(sharing.modulus)).power(Integer(sharing.base), share.secret);

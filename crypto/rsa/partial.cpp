@@ -162,7 +162,8 @@ Result<Bytes> combine(const Sharing& sharing, const Padded& message, const Parti
   if (partials.size() != sharing.threshold || partials.begin()->first == 0 ||
       partials.rbegin()->first > members)
     return fail(Code::wrong_participants,
-                "wrong set of RSA signers: a signature takes the partials of exactly t members");
+                "wrong set of RSA signers: a signature takes the partials of exactly " +
+                    std::to_string(sharing.threshold) + " members");
   const auto invalid = [] {
     return fail(Code::partial_invalid,
                 "these partial signatures do not combine into a valid signature");

@@ -48,7 +48,9 @@ class RunReader {
     if (buffered >= size) return Done{};
     const std::size_t more =
         std::min<std::uint64_t>(std::max(size, buffer_size_) - buffered, end_ - next_);
-    if (buffered + more < size) return fail(Code::io, "a temporary file was damaged on its disk");
+    if (buffered + more < size)
+      return fail(Code::io,
+                  "a temporary file used for sorting is damaged: a record in it is truncated");
     buffer_.erase(buffer_.begin(), buffer_.begin() + static_cast<std::ptrdiff_t>(used_));
     used_ = 0;
     buffer_.resize(buffered + more);

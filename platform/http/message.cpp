@@ -46,7 +46,7 @@ Result<std::string> decode_part(std::string_view part) {
   std::string without_lines = text;
   std::erase_if(without_lines, [](char c) { return c == '\r' || c == '\n' || c == '\t'; });
   if (has_control(without_lines) || !utf8::is_valid(text)) {
-    return fail(Code::malformed, "a form has a value that is not text");
+    return fail(Code::malformed, "the HTTP query or form has a value that is not text");
   }
   return text;
 }
@@ -140,7 +140,7 @@ Result<Fields> parse_form(std::string_view text) {
     QUORATE_TRY(std::string value,
                 decode_part(equals == pair.size() ? "" : pair.substr(equals + 1)));
     if (!fields.try_emplace(name, std::move(value)).second) {
-      return fail(Code::malformed, "a form has a duplicate field");
+      return fail(Code::malformed, "the HTTP query or form has a duplicate field");
     }
   }
   return fields;

@@ -64,13 +64,16 @@ Result<std::uint16_t> listen(boost::asio::ip::tcp::acceptor& acceptor,
 
 Status listen(Local::acceptor& acceptor, const fs::path& file, unsigned mode) {
   if (file.native().size() >= sizeof(sockaddr_un::sun_path)) {
-    return fail(Code::configuration, "the socket path is too long: " + file.string());
+    return fail(Code::configuration,
+                "the socket path is too long: " + file.string() + "; use a path of at most " +
+                    std::to_string(sizeof(sockaddr_un::sun_path) - 1) + " bytes");
   }
   const fs::path folder = file.has_parent_path() ? file.parent_path() : fs::path(".");
   if (!is_ours_alone(folder)) {
-    return fail(Code::configuration,
-                "other users may write to " + folder.string() +
-                    ", or it does not exist: a socket there could be anybody's");
+    return fail(
+        Code::configuration,
+        "other users may write to " + folder.string() +
+            ", or it does not exist; put the socket in a directory that only you can write to");
   }
   remove_abandoned(file);
   boost::system::error_code failed;

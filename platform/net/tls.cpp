@@ -24,14 +24,16 @@ Result<Tls> Tls::make(Pem pem) {
   SSL_CTX_set_session_cache_mode(handle, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(handle, 0);
   if (SSL_CTX_set_cipher_list(handle, "ECDHE+AESGCM:ECDHE+CHACHA20") != 1)
-    return unusable("OpenSSL allows no cipher of TLS 1.2");
+    return unusable(
+        "this system's OpenSSL allows none of the TLS 1.2 ciphers that the server needs (ECDHE "
+        "with AES-GCM or ChaCha20)");
   // OpenSSL's own would ask the terminal.
   SSL_CTX_set_default_passwd_cb(handle, [](char*, int, int, void*) { return -1; });
 
   boost::system::error_code failed;
   context->use_certificate_chain(boost::asio::buffer(pem.chain.data(), pem.chain.size()), failed);
   if (failed || SSL_CTX_get0_certificate(handle) == nullptr)
-    return unusable("there is no usable certificate in PEM");
+    return unusable("the TLS certificate chain has no usable certificate in PEM format");
   context->use_private_key(boost::asio::buffer(pem.key.data(), pem.key.size()), Context::pem,
                            failed);
   if (failed || SSL_CTX_check_private_key(handle) != 1)

@@ -44,7 +44,7 @@ bool ends_session(const PGresult* result) {
 // By the codes of the PostgreSQL manual's appendix A.
 const char* way_out_of(std::string_view state) {
   if (state == "25006") return "; the server is read-only: connect to the primary";
-  if (state == "53100") return "; make room on the server's disk";
+  if (state == "53100") return "; free up space on the server's disk";
   if (state == "42501") return "; make the node's role the owner of the database and its tables";
   if (state == "42P01" || state == "42703" || state == "42804")
     return "; if the node's tables were changed, undo that, or restore the database";

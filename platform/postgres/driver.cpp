@@ -75,7 +75,8 @@ void Driver::unlock() {
 // The lock lasts as long as the session does. A Sync alone is answered in a failed transaction too.
 // Outside of one the settings are checked as well: the server may have been reloaded since lock().
 Status Driver::check_lock() {
-  if (!lock_) return fail(Code::io, "this process does not have the lock of the database");
+  if (!lock_)
+    return fail(Code::io, "this process does not hold the lock on the node's PostgreSQL database");
   if (!is_connected()) return check_usable();
   const auto check = [&]() -> Status {
     if (!is_in_transaction()) return check_session(*connection_, settings_.silence_ms);
@@ -196,7 +197,9 @@ Status Driver::commit_transaction() {
     QUORATE_CHECK(check_usable());
     pending_.add_last(Command("COMMIT"));
     QUORATE_TRY(const Rows answer, round_trip());
-    if (answer.tag() != "COMMIT") return fail(Code::io, "PostgreSQL rolled the transaction back");
+    if (answer.tag() != "COMMIT")
+      return fail(Code::io,
+                  "can't commit to the node's database: PostgreSQL rolled the transaction back");
     return check_no_warning();
   };
   Status committed = commit();

@@ -18,10 +18,11 @@ namespace fs = std::filesystem;
 
 Status sync(const fs::path& path, int flags) {
   const int descriptor = ::open(path.c_str(), flags | O_CLOEXEC);
-  if (descriptor < 0) return fail(Code::io, "can't open " + path.string());
+  if (descriptor < 0) return fail(Code::io, "can't open " + path.string() + " to sync it to disk");
   const bool is_durable = ::fsync(descriptor) == 0;
   (void)::close(descriptor);
-  if (!is_durable) return fail(Code::io, "can't make " + path.string() + " durable");
+  if (!is_durable)
+    return fail(Code::io, "can't make " + path.string() + " durable: fsync failed; check the disk");
   return Done{};
 }
 

@@ -182,7 +182,8 @@ void Sqlite::move_log_into_file() {
   pages_in_log_ = 0;
   const int code =
       sqlite3_wal_checkpoint_v2(handle_, "main", SQLITE_CHECKPOINT_PASSIVE, nullptr, nullptr);
-  if (is_disk_failure(code)) poison(std::string("emptying the log: ") + sqlite3_errstr(code));
+  if (is_disk_failure(code))
+    poison(std::string("can't checkpoint SQLite's write-ahead log: ") + sqlite3_errstr(code));
 }
 
 Status Sqlite::empty_log(int least_pages) {
@@ -199,7 +200,8 @@ Status Sqlite::empty_log(int least_pages) {
   if (code == SQLITE_OK) {
     pages_in_log_ = 0;
   } else {
-    const std::string reason = std::string("emptying the log: ") + sqlite3_errstr(code);
+    const std::string reason =
+        std::string("can't checkpoint SQLite's write-ahead log: ") + sqlite3_errstr(code);
     if (!is_disk_failure(code)) return fail(Code::io, reason);
     poison(reason);
     QUORATE_CHECK(move());
@@ -257,7 +259,10 @@ Status Sqlite::configure() {
   QUORATE_CHECK(run("PRAGMA cache_size=-8192"));
   int powersafe = -1;
   sqlite3_file_control(handle_, "main", SQLITE_FCNTL_POWERSAFE_OVERWRITE, &powersafe);
-  if (powersafe != 0) return fail(Code::io, "SQLite did not take the setting psow=0");
+  if (powersafe != 0)
+    return fail(Code::io,
+                "this SQLite library ignores psow=0 (powersafe overwrite off), which the database "
+                "needs to survive a power failure");
   return Done{};
 }
 
@@ -276,7 +281,8 @@ Result<Query> Sqlite::query(const char* sql) {
   if (poison_) return fail(Code::io, *poison_);
   if (is_in_transaction() && sqlite3_get_autocommit(handle_) != 0) {
     QUORATE_REACHED("database: transaction lost");
-    return fail(Code::io, "the transaction was lost: is the disk full?");
+    return fail(Code::io,
+                "SQLite rolled back the open transaction after an error: is the disk full?");
   }
   return prepare(sql);
 }

@@ -61,7 +61,9 @@ void write_seen(encoding::Writer& out, const Seen& seen) {
 Result<Seen> read_seen(encoding::Reader& in) {
   QUORATE_TRY(const std::uint8_t code, in.u8("a sighting's method"));
   const std::optional<Method> method = method_of_number(code);
-  if (!method) return fail(Code::malformed, "unknown validation method " + std::to_string(code));
+  if (!method)
+    return fail(Code::malformed, "a node's validation result has the unknown validation method " +
+                                     std::to_string(code));
   QUORATE_TRY(const std::uint64_t time_s, in.u64("a sighting's time"));
   QUORATE_TRY(const ByteView address, in.blob(16, "a sighting's address"));
   if (!address.empty() && address.size() != 4 && address.size() != 16)

@@ -112,7 +112,7 @@ Status check_request(const Evidence& evidence, ByteView statement) {
   QUORATE_TRY(const auto follows, check_finalize(evidence.order, evidence.jwk, evidence.jws));
   if (QUORATE_PLANTED(statement_not_rebuilt)) return Done{};
   if (!std::ranges::equal(statement::encode(follows), statement))
-    return misfit("the statement does not match the order and the CSR");
+    return misfit("the certificate to be signed does not match the ACME order and the CSR");
   return Done{};
 }
 

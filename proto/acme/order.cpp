@@ -84,7 +84,7 @@ Result<Order> decode_order(ByteView bytes) {
   QUORATE_TRY(out.terms, decode_terms(terms));
   QUORATE_TRY(const std::uint16_t count, in.count(stamps_limit, "the stamps"));
   if (count == 0)
-    return fail(Code::malformed, "malformed ACME order: an order needs at least one stamp");
+    return fail(Code::malformed, "malformed ACME order: it needs at least one node's stamp");
   for (std::uint16_t i = 0; i < count; ++i) {
     Stamp stamp{};
     QUORATE_TRY(stamp.node, in.array<32>("a stamp's node"));
@@ -161,13 +161,13 @@ Status check_names(const std::vector<Name>& names) {
   if (size > names_size_limit)
     return fail(Code::too_large, "the names of an order may have at most 12,000 bytes together");
   if (!std::is_sorted(names.begin(), names.end(), sorts_before))
-    return fail(Code::malformed, "the names of an order must be sorted by tag and bytes");
+    return fail(Code::malformed, "malformed ACME order: its names must be sorted by tag and bytes");
   return Done{};
 }
 
 Status check_form(const OrderParams& params) {
   if (!encoding::is_name(params.root) || !encoding::is_name(params.profile))
-    return fail(Code::malformed, "an order must name a root and a profile");
+    return fail(Code::malformed, "malformed ACME order: it must name a root and a profile");
   if (params.opened < backdating_s || params.opened > statement::last_second ||
       params.valid_before > statement::last_second)
     return fail(Code::malformed, "the times of an order must lie within the years 1970 to 9999");
@@ -175,7 +175,9 @@ Status check_form(const OrderParams& params) {
     return fail(Code::malformed,
                 "the certificate of an order must be valid for at least 600 seconds");
   if (params.usages != x509::Usages::server && params.usages != x509::Usages::both)
-    return fail(Code::malformed, "an order must be for a server, or for a server and a client");
+    return fail(
+        Code::malformed,
+        "an ACME order's extended key usage must be serverAuth, or serverAuth and clientAuth");
   return check_names(params.names);
 }
 
@@ -185,7 +187,9 @@ Result<OrderParams> decode_terms(ByteView bytes) {
   encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version of the terms"));
   if (version != 1 && version != 2)
-    return fail(Code::malformed, "unknown order version " + std::to_string(version));
+    return fail(Code::malformed, "the ACME order has the unknown version " +
+                                     std::to_string(version) +
+                                     "; this release reads versions 1 and 2");
   OrderParams out;
   out.has_common_name = version == 2;
   QUORATE_TRY(out.root_id, in.array<32>("the root id"));
@@ -326,7 +330,9 @@ Status AccountKey::verify(const jose::Jws& jws) const {
 }
 
 Result<AccountKey> AccountKey::decode(std::string_view jwk) {
-  if (jwk.size() > jwk_limit) return fail(Code::malformed, "the JWK is too long");
+  if (jwk.size() > jwk_limit)
+    return fail(Code::malformed,
+                "the account key's JWK is longer than " + std::to_string(jwk_limit) + " bytes");
   QUORATE_TRY(AccountKey key, parse(jwk));
   if (key.jwk() != jwk)
     return fail(Code::malformed, "the JWK is not in the canonical form of RFC 7638");

@@ -61,7 +61,8 @@ Result<Endpoint> read_endpoint(encoding::Reader& in) {
   QUORATE_TRY(const ByteView address, in.blob(16, "an address"));
   QUORATE_TRY(const std::uint16_t port, in.u16("a port"));
   if ((address.size() != 4 && address.size() != 16) || port == 0)
-    return fail(Code::malformed, "an address must have 4 or 16 bytes, and a port must not be 0");
+    return fail(Code::malformed,
+                "a server's IP address must have 4 or 16 bytes, and its port must not be 0");
   return Endpoint{Bytes(address.begin(), address.end()), port};
 }
 
@@ -75,14 +76,15 @@ Result<Zone> read_zone(encoding::Reader& in) {
   Zone zone;
   QUORATE_TRY(zone.name, read_dns_name(in));
   QUORATE_TRY(zone.servers, read_each(in, servers_limit, "a zone's servers", read_endpoint));
-  if (zone.servers.empty()) return fail(Code::malformed, zone.name + " has no server");
+  if (zone.servers.empty())
+    return fail(Code::malformed, "the DNS zone " + zone.name + " has no name server");
   return zone;
 }
 
 Result<std::string> read_closed(encoding::Reader& in) {
   QUORATE_TRY(std::string network, in.text(network_limit, "a network"));
   if (network.empty() || !is_made_of(network, Letters::lower_case, ".:/"))
-    return fail(Code::malformed, "`" + network + "` is not a network");
+    return fail(Code::malformed, "`" + network + "` is not an IP network in CIDR notation");
   return network;
 }
 
@@ -93,14 +95,15 @@ Result<Query> read_query(encoding::Reader& in) {
   query.type = RecordType{type};
   if (query.type != RecordType::a && query.type != RecordType::aaaa &&
       query.type != RecordType::txt && query.type != RecordType::caa)
-    return fail(Code::malformed, "the record type must be A, AAAA, TXT or CAA");
+    return fail(Code::malformed, "the DNS query's record type must be A, AAAA, TXT or CAA, not " +
+                                     std::to_string(type));
   DnsSettings& dns = query.dns;
   QUORATE_TRY(dns.resolvers, read_each(in, servers_limit, "the resolvers", read_endpoint));
   QUORATE_TRY(dns.zones, read_each(in, zones_limit, "the zones", read_zone));
   QUORATE_TRY(const ByteView anchors, in.blob(anchors_limit, "the anchors"));
   dns.anchors = text_of(anchors);
   if (!std::ranges::all_of(dns.anchors, [](char c) { return is_printable(c) || c == '\n'; }))
-    return fail(Code::malformed, "the anchors must be lines of printable ASCII");
+    return fail(Code::malformed, "the DNSSEC trust anchors must be lines of printable ASCII");
   QUORATE_TRY(dns.unsigned_zones, read_each(in, unsigned_limit, "unsigned zones", read_dns_name));
   QUORATE_TRY(query.closed, read_each(in, closed_limit, "the closed networks", read_closed));
   return query;
@@ -110,17 +113,23 @@ Result<Get> read_get(encoding::Reader& in) {
   Get get{};
   QUORATE_TRY(get.to, read_endpoint(in));
   QUORATE_TRY(const std::uint8_t is_tls, in.u8("the TLS flag"));
-  if (is_tls > 1) return fail(Code::malformed, "the TLS flag must be 0 or 1");
+  if (is_tls > 1)
+    return fail(Code::malformed,
+                "the node's HTTP request to the prober has a TLS flag other than 0 or 1");
   get.is_tls = is_tls == 1;
   QUORATE_TRY(get.host, in.text(name_limit, "the host"));
   const bool is_ipv6 = get.host.starts_with('[') && get.host.ends_with(']') &&
                        get.host.find_first_not_of("0123456789abcdef:.", 1) == get.host.size() - 1;
   if (!is_ipv6 && !is_dns_name(get.host))
-    return fail(Code::malformed, "`" + get.host + "` is not a host");
+    return fail(
+        Code::malformed,
+        "`" + get.host +
+            "` in the node's HTTP request to the prober is neither a DNS name nor an IPv6 address");
   QUORATE_TRY(get.path, in.text(path_limit, "the path"));
   if (!get.path.starts_with('/') || !is_made_of(get.path, Letters::any_case, "/._-"))
     return fail(Code::malformed,
-                "a path must begin with /, and have only letters, digits and /._-");
+                "the path in the node's HTTP request to the prober must begin with /, and have "
+                "only letters, digits and /._-");
   return get;
 }
 
@@ -184,7 +193,7 @@ Result<std::string> read_string(encoding::Reader& in, std::size_t limit, std::st
 Result<Bytes> read_address(encoding::Reader& in) {
   QUORATE_TRY(const ByteView address, in.blob(16, "an address"));
   if (address.size() != 4 && address.size() != 16)
-    return fail(Code::malformed, "an address must have 4 or 16 bytes");
+    return fail(Code::malformed, "an IP address in the prober's response must have 4 or 16 bytes");
   return Bytes(address.begin(), address.end());
 }
 
@@ -196,7 +205,8 @@ Result<Caa> read_caa(encoding::Reader& in) {
   Caa caa{};
   QUORATE_TRY(caa.flags, in.u8("a CAA record's flags"));
   QUORATE_TRY(caa.tag, read_string(in, tag_limit, "a CAA record's tag"));
-  if (caa.tag.empty()) return fail(Code::malformed, "a CAA record's tag is empty");
+  if (caa.tag.empty())
+    return fail(Code::malformed, "the prober's response has a CAA record with an empty tag");
   QUORATE_TRY(caa.value, read_string(in, message_limit, "a CAA record's value"));
   return caa;
 }
@@ -210,7 +220,8 @@ Result<AltName> read_alt_name(encoding::Reader& in) {
 Result<Answer> read_failure(encoding::Reader& in) {
   QUORATE_TRY(const std::uint8_t failure, in.u8("the failure"));
   if (Failure{failure} < Failure::dns || Failure{failure} > Failure::prober)
-    return fail(Code::malformed, "the failure is unknown");
+    return fail(Code::malformed,
+                "the prober's response has the unknown failure code " + std::to_string(failure));
   return Answer(Failure{failure});
 }
 
@@ -218,7 +229,7 @@ Result<Answer> read_page(encoding::Reader& in) {
   Page page{};
   QUORATE_TRY(page.status, in.u16("the status"));
   if (page.status < 100 || page.status > 999)
-    return fail(Code::malformed, "a status must be 100 to 999");
+    return fail(Code::malformed, "the prober's response has an HTTP status outside 100 to 999");
   QUORATE_TRY(page.location, read_string(in, header_limit, "the location"));
   QUORATE_TRY(page.body, read_string(in, body_limit, "the body"));
   return Answer(std::move(page));
@@ -229,7 +240,9 @@ Result<Answer> read_presented(encoding::Reader& in) {
   QUORATE_TRY(presented.alpn, read_string(in, tag_limit, "the protocol"));
   QUORATE_TRY(presented.names, read_each(in, records_limit, "the names", read_alt_name));
   QUORATE_TRY(const std::uint8_t mark, in.u8("the extension's mark"));
-  if (mark > 2) return fail(Code::malformed, "the extension's mark must be 0, 1 or 2");
+  if (mark > 2)
+    return fail(Code::malformed,
+                "the prober's response has an acmeIdentifier extension flag other than 0, 1 or 2");
   if (mark != 0) {
     QUORATE_TRY(const ByteView value, in.blob(message_limit, "the extension"));
     presented.extension = AcmeExtension{mark == 2, Bytes(value.begin(), value.end())};
@@ -253,7 +266,8 @@ Result<Answer> read_body(encoding::Reader& in) {
     case AnswerKind::page: return read_page(in);
     case AnswerKind::presented: return read_presented(in);
   }
-  return fail(Code::malformed, "the answer's kind is unknown");
+  return fail(Code::malformed,
+              "the prober's response has the unknown type " + std::to_string(kind));
 }
 
 // A length byte and so many bytes, taken from the front: RFC 1035's <character-string>.
@@ -332,14 +346,19 @@ Bytes encode(const Probe& probe) {
 }
 
 Result<Probe> decode_probe(ByteView bytes) {
-  if (bytes.size() > message_limit) return fail(Code::too_large, "a probe may have at most 64 KiB");
+  if (bytes.size() > message_limit)
+    return fail(Code::too_large, "the node's request to the prober is larger than 64 KiB");
   encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version"));
-  if (version != probe_version) return fail(Code::malformed, "the probe's version is not 1");
+  if (version != probe_version)
+    return fail(Code::malformed,
+                "the node's request to the prober has version " + std::to_string(version) +
+                    ", not 1; run quorate-node and quorate-prober from the same release");
   Probe probe{Query{}, 0};
   QUORATE_TRY(probe.timeout_ms, in.u32("the timeout"));
   if (probe.timeout_ms == 0 || probe.timeout_ms > max_timeout_ms)
-    return fail(Code::malformed, "a probe's timeout must be 1 to 10,000 ms");
+    return fail(Code::malformed,
+                "the timeout in the node's request to the prober must be 1 to 10,000 ms");
   QUORATE_TRY(const std::uint8_t kind, in.u8("the probe's kind"));
   if (ProbeKind{kind} == ProbeKind::query) {
     QUORATE_TRY(probe.what, read_query(in));
@@ -348,7 +367,9 @@ Result<Probe> decode_probe(ByteView bytes) {
   } else if (ProbeKind{kind} == ProbeKind::handshake) {
     QUORATE_TRY(probe.what, read_handshake(in));
   } else {
-    return fail(Code::malformed, "the probe's kind is unknown");
+    return fail(Code::malformed, "the node's request to the prober has the unknown type " +
+                                     std::to_string(kind) +
+                                     "; run quorate-node and quorate-prober from the same release");
   }
   QUORATE_CHECK(in.finish("the probe"));
   return probe;
@@ -373,7 +394,7 @@ Bytes encode(const Answer& answer) {
 
 Result<Answer> decode_answer(ByteView bytes) {
   if (bytes.size() > message_limit)
-    return fail(Code::too_large, "a response may have at most 64 KiB");
+    return fail(Code::too_large, "the prober's response is larger than 64 KiB");
   encoding::Reader in(bytes);
   QUORATE_TRY(Answer answer, read_body(in));
   QUORATE_CHECK(in.finish("the answer"));

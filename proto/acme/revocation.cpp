@@ -19,7 +19,8 @@ constexpr std::array<std::uint8_t, 6> holders_reasons = {0, 1, 3, 4, 5, 9};
 Result<std::uint8_t> reason_in(const nlohmann::json& payload) {
   const auto reason = payload.find("reason");
   if (reason == payload.end() || reason->is_null()) return std::uint8_t{0};
-  if (!reason->is_number_integer()) return fail(Code::malformed, "`reason` is not an integer");
+  if (!reason->is_number_integer())
+    return fail(Code::malformed, "the revocation request's `reason` is not an integer");
   for (const std::uint8_t allowed_reason : holders_reasons) {
     if (*reason == allowed_reason) return allowed_reason;
   }
@@ -66,7 +67,9 @@ Result<AccountKey> key_before(const AccountKey& next, const KeyChange& change) {
   QUORATE_TRY(const jose::Jws inner, jose::Jws::parse_flattened(outer.payload));
   QUORATE_TRY(const AccountKey named, AccountKey::parse(inner.jwk.value_or("")));
   if (!outer.url.value_or("").ends_with("/key-change") || named.jwk() != next.jwk())
-    return fail(Code::requester_not_allowed, "the old key has not handed its account to this one");
+    return fail(Code::requester_not_allowed,
+                "a key change in the revocation request is not a rollover from the old account key "
+                "to the next one");
   return old;
 }
 
@@ -88,7 +91,9 @@ Result<RevocationRequest> decode_revocation(ByteView bytes) {
   encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the revocation request's version"));
   if (version != 1 && version != 2) {
-    return fail(Code::malformed, "unknown revocation request version " + std::to_string(version));
+    return fail(Code::malformed, "the ACME revocation request has the unknown version " +
+                                     std::to_string(version) +
+                                     "; this release reads versions 1 and 2");
   }
   QUORATE_TRY(const ByteView jwk, in.blob(jwk_limit, "the JWK"));
   QUORATE_TRY(const ByteView jws, in.blob(jws_limit, "the JWS"));

@@ -35,7 +35,9 @@ Result<CosignSignature> read_cosign_envelope(simdjson::dom::element value) {
               parse_envelope(bytes_of(simdjson::minify(value)),
                              {statement::in_toto_type, statement::largest_statement}));
   if (envelope.signatures.size() != 1)
-    return fail(Code::malformed, "the envelope must have one signature");
+    return fail(Code::malformed,
+                "the DSSE envelope of a cosign attestation must have one signature, not " +
+                    std::to_string(envelope.signatures.size()));
   return CosignSignature{{Cosign::Form::in_toto, std::move(envelope.payload)},
                          std::move(envelope.signatures.front().sig)};
 }

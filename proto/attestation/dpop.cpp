@@ -37,7 +37,8 @@ struct Proof {
 };
 
 Result<Proof> split(std::string_view text) {
-  if (text.size() > dpop_limit) return no_proof("is too long");
+  if (text.size() > dpop_limit)
+    return no_proof("is too long: the limit is " + std::to_string(dpop_limit) + " characters");
   Result<jose::Compact> jws = jose::Compact::split(text);
   if (!jws) return no_proof("is damaged: " + jws.error().message);
   Proof out{};
@@ -86,7 +87,9 @@ Result<std::uint64_t> second_of(const json& claims) {
 
 Status check_time(std::uint64_t issued_s, std::uint64_t now_s) {
   if (issued_s > now_s && issued_s - now_s > dpop_lifetime_s) {
-    return fail(Code::not_yet, "the DPoP proof is dated in the future");
+    return fail(
+        Code::not_yet,
+        "the DPoP proof is dated in the future; check the client's and the server's clocks");
   }
   if (now_s > issued_s && now_s - issued_s > dpop_lifetime_s) {
     return fail(Code::expired, "the DPoP proof was made more than a minute ago");
@@ -171,7 +174,8 @@ Result<DpopProof> verify_dpop(std::string_view text, const DpopRequest& request)
   QUORATE_TRY(std::string jkt, check_signature(proof));
   QUORATE_TRY(std::string jti, text_of_member(proof.claims, "jti"));
   if (jti.empty() || jti.size() > dpop_jti_limit)
-    return no_proof("has a `jti` that is empty or too long");
+    return no_proof("has a `jti` that is empty or too long: the limit is " +
+                    std::to_string(dpop_jti_limit) + " bytes");
   QUORATE_CHECK(check_binding(proof.claims, request));
   QUORATE_TRY(const std::uint64_t issued_s, second_of(proof.claims));
   QUORATE_CHECK(check_time(issued_s, request.now_s));

@@ -24,7 +24,7 @@ Result<Bytes> from_either_base64(std::string_view text) {
 }
 
 Unexpected<Error> too_long(std::string_view subject) {
-  return fail(Code::too_large, "the envelope's `" + std::string(subject) + "` is too long");
+  return fail(Code::too_large, "the DSSE envelope's `" + std::string(subject) + "` is too long");
 }
 
 // What `object` has under this name, which must be there and of this type.
@@ -32,8 +32,8 @@ template <typename T>
 Result<T> member(const element& object, std::string_view name) {
   T out;
   if (const auto error = object[name].get(out)) {
-    return fail(Code::malformed,
-                "the envelope's `" + std::string(name) + "`: " + simdjson::error_message(error));
+    return fail(Code::malformed, "the DSSE envelope's `" + std::string(name) +
+                                     "`: " + simdjson::error_message(error));
   }
   return out;
 }
@@ -44,7 +44,7 @@ Result<Bytes> bytes_member(const element& object, std::string_view name, std::si
   Result<Bytes> bytes = from_either_base64(text);
   if (!bytes) {
     return fail(Code::malformed,
-                "the envelope's `" + std::string(name) + "` is not base64 with padding");
+                "the DSSE envelope's `" + std::string(name) + "` is not base64 with padding");
   }
   if (bytes->size() > limit) return too_long(name);
   return bytes;
@@ -78,7 +78,10 @@ std::size_t EnvelopeForm::size_limit() const {
 }
 
 Result<Envelope> parse_envelope(ByteView text, const EnvelopeForm& form) {
-  if (text.size() > form.size_limit()) return fail(Code::too_large, "the envelope is too long");
+  if (text.size() > form.size_limit())
+    return fail(Code::too_large, "the DSSE envelope is too long: it has " +
+                                     std::to_string(text.size()) + " bytes, and the limit is " +
+                                     std::to_string(form.size_limit()));
   simdjson::dom::parser parser;
   QUORATE_TRY(const element whole, statement::parse_json(parser, text_of(text)));
   Envelope envelope;
@@ -86,7 +89,7 @@ Result<Envelope> parse_envelope(ByteView text, const EnvelopeForm& form) {
   QUORATE_TRY(envelope.payload, bytes_member(whole, "payload", form.payload_limit));
   QUORATE_TRY(const auto signatures, member<simdjson::dom::array>(whole, "signatures"));
   if (signatures.size() > signature_count_limit) {
-    return fail(Code::too_large, "the envelope has more than 16 signatures");
+    return fail(Code::too_large, "the DSSE envelope has more than 16 signatures");
   }
   envelope.signatures.reserve(signatures.size());
   for (const element entry : signatures) {
@@ -94,7 +97,8 @@ Result<Envelope> parse_envelope(ByteView text, const EnvelopeForm& form) {
     envelope.signatures.push_back(std::move(signature));
   }
   if (envelope.payload_type != form.type) {
-    return fail(Code::malformed, "the envelope's payloadType is not " + std::string(form.type));
+    return fail(Code::malformed,
+                "the DSSE envelope's payloadType is not " + std::string(form.type));
   }
   return envelope;
 }

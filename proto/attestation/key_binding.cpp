@@ -123,7 +123,8 @@ bool is_certificate(const Bytes& der) {
 
 Result<Bytes> forwarded_certificate(std::string_view forwarded) {
   if (forwarded.size() > forwarded_certificate_limit) {
-    return fail(Code::too_large, "the forwarded client certificate is too long");
+    return fail(Code::too_large,
+                "the forwarded client certificate is too long: the limit for its header is 32 KiB");
   }
   QUORATE_TRY(const std::string_view own, own_in(forwarded));
   Result<std::string> text = http::percent_decode(own);  // a plus sign stays one: this is no form

@@ -39,7 +39,7 @@ Result<TrustChain::Taken> TrustChain::take(const Envelope& envelope) {
 Result<TrustChain::Taken> TrustChain::take_first(Link link) {
   if (link.hash != first_) {
     return fail(Code::field_not_allowed,
-                "version " + std::to_string(link.contents.version) + " has the hash " +
+                "trust bundle version " + std::to_string(link.contents.version) + " has the hash " +
                     to_hex(link.hash) + ", and the first bundle to trust is " + to_hex(first_));
   }
   QUORATE_CHECK(check_signed(link.contents, link.envelope));

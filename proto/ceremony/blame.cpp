@@ -18,11 +18,12 @@ Result<RsaBody> read_rsa_body(const WrongPartial& evidence, const encoding::Sign
       body.context.epoch != evidence.record.members.epoch ||
       body.document != encoding::document(evidence.to_be_signed)) {
     return fail(Code::message_differs,
-                "the partial signature is of another root, epoch or document");
+                "the partial signature in the evidence belongs to another root, epoch or document");
   }
   const ceremony::Member* sender = evidence.record.members.find(body.sender);
   if (sender == nullptr)
-    return fail(Code::wrong_participants, "the partial signature is not from a member");
+    return fail(Code::wrong_participants,
+                "the partial signature in the evidence is not from a member of the root");
   if (!encoding::verifies(sender->identity, body.label(), message.body, message.signature)) {
     return fail(Code::signature_invalid,
                 "the partial signature or its proof is not signed by its sender");
@@ -39,13 +40,17 @@ Result<Conviction> validate_rsa(const WrongPartial& evidence) {
   // A dealer who chose a small prime can find such a document, and every honest partial of it would
   // look wrong.
   if (!rsa::Modulus(rsa::Integer(sharing.modulus)).is_unit(message.number())) {
-    return fail(Code::deal_invalid, "this document reveals a factor of the root's key");
+    return fail(Code::deal_invalid,
+                "the signed document reveals a factor of the root's RSA modulus, so a wrong "
+                "partial signature for it proves nothing against a member");
   }
   if (!rsa::can_be_partial(sharing, first.partial)) return guilty;
   if (evidence.proof) {
     QUORATE_TRY(const RsaBody second, read_rsa_body(evidence, *evidence.proof));
     if (second.sender != first.sender || second.context != first.context)
-      return fail(Code::message_differs, "the proof is of another member or request");
+      return fail(Code::message_differs,
+                  "the proof in the evidence belongs to another member or request than the partial "
+                  "signature");
     if (!rsa::is_same_partial(sharing, first.partial, second.partial)) return guilty;
     if (second.proof) {
       const Bytes context = proof_context(first.context);
@@ -56,7 +61,8 @@ Result<Conviction> validate_rsa(const WrongPartial& evidence) {
     }
   }
   return fail(Code::evidence_missing,
-              "without its proof nobody can tell whether an RSA partial is wrong");
+              "the evidence lacks the member's proof of correctness, which is needed to show that "
+              "an RSA partial signature is wrong");
 }
 
 Result<Conviction> validate_frost(const WrongPartial& evidence) {
@@ -202,12 +208,15 @@ Result<WrongPartial> decode_blame(ByteView bytes) {
   const Algorithm algorithm = kind == kind_of_brief_answer ? Algorithm::ed25519 : Algorithm{kind};
   const std::optional<PartLimits> limits = limits_of(algorithm);
   if (found_version != version || !limits) {
-    return fail(Code::malformed, "this evidence is of a version or kind that is not known here");
+    return fail(Code::malformed,
+                "the blame file has a version or kind that this release can't read; it is damaged, "
+                "or from a newer release");
   }
   QUORATE_TRY(const ByteView record_bytes, in.blob(limits->record, "epoch record"));
   QUORATE_TRY(ceremony::EpochRecord record, decode_epoch_record(record_bytes));
   if (record.algorithm() != algorithm)
-    return fail(Code::malformed, "the kind of this evidence does not fit its root's algorithm");
+    return fail(Code::malformed,
+                "malformed blame file: its kind of evidence does not match the root's algorithm");
   QUORATE_TRY(const ByteView to_be_signed, in.blob(to_be_signed_limit, "signed bytes"));
   QUORATE_TRY(const std::uint16_t count, record.signs_in_sessions()
                                              ? in.count(max_blame_members, "commitments")
@@ -258,7 +267,9 @@ using frost::Identifier;
 namespace {
 
 Status check_is_of(const Id& ceremony, ByteView body) {
-  if (!is_of(ceremony, body)) return fail(Code::ceremony_unknown, "evidence of another ceremony");
+  if (!is_of(ceremony, body))
+    return fail(Code::ceremony_unknown,
+                "the evidence against a member belongs to another ceremony");
   return Done{};
 }
 
@@ -269,7 +280,9 @@ std::optional<AbortReason> if_needed(const Proposal& proposal, Role role, AbortR
 Result<std::optional<AbortReason>> validate_alone(const Proposal& proposal,
                                                   const std::vector<Signed>& hellos,
                                                   const Signed& message) {
-  const auto nothing = fail(Code::malformed, "this message proves nothing by itself");
+  const auto nothing = fail(
+      Code::malformed,
+      "the ceremony message given as evidence does not show that a member aborted or misbehaved");
   if (!is_of(id(proposal), message.body)) return nothing;
   for (const Member& member : proposal.target.members) {
     if (encoding::verifies(member.identity, abort_label, message.body, message.signature)) {
@@ -321,15 +334,20 @@ Result<Culprit> find_culprit(const Proposal& proposal, const std::vector<Signed>
   const Member* complainant = proposal.target.find(accusation.complainant);
   const Member* accused = proposal.dealers().find(accusation.accused);
   if (complainant == nullptr || accused == nullptr) {
-    return fail(Code::not_a_member, "the complaint names somebody who is not a member");
+    return fail(Code::not_a_member,
+                "the complaint about a deal names a node that is not a member of the ceremony");
   }
   if (!encoding::verifies(complainant->identity, complaint_label, complaint.body,
                           complaint.signature) ||
       !encoding::verifies(accused->identity, deal_label_of(proposal), deal.body, deal.signature)) {
-    return fail(Code::signature_invalid, "the evidence is not signed by those whom it names");
+    return fail(
+        Code::signature_invalid,
+        "the complaint or the deal in the evidence is not signed by the member that it names");
   }
   if (deal_body_hash(deal.body) != accusation.deal_body) {
-    return fail(Code::message_differs, "the complaint is about another deal than this one");
+    return fail(
+        Code::message_differs,
+        "the complaint in the evidence is about a different deal than the one that came with it");
   }
   const Checked<Hellos> checked_hellos = check_hellos(proposal, hellos);
   if (!checked_hellos) {
@@ -345,7 +363,9 @@ Result<Culprit> find_culprit(const Proposal& proposal, const std::vector<Signed>
   const Result<Deal> dealt = decode_deal(proposal, deal.body);
   if (!dealt || dealt->sender != accused->index) return dealer;
   if (dealt->hellos != checked_hellos->hash) {
-    return fail(Code::message_differs, "the deal was made for different hello messages");
+    return fail(
+        Code::message_differs,
+        "the deal in the evidence was made for different hello messages than this ceremony's");
   }
 
   // Public from the moment it was sent; the type is that of a key because open() wants one.
@@ -360,16 +380,22 @@ Result<Culprit> find_culprit(const Proposal& proposal, const std::vector<Signed>
 
 Result<Identifier> validate_equivocation(const Proposal& proposal, std::string_view label,
                                          const Signed& first, const Signed& second) {
-  if (first.body == second.body) return fail(Code::malformed, "the two messages are the same");
+  if (first.body == second.body)
+    return fail(Code::malformed,
+                "the two ceremony messages given as evidence of a conflict are identical");
   // Complaints may be several, one for each dealer. A confirm names a transcript, which says
   // nothing of the ceremony by itself; two of them are told apart by auditors who hold both
   // transcripts.
   if (label != hello_label_of(proposal) && label != deal_label_of(proposal)) {
-    return fail(Code::malformed, "only two hellos or two deals can prove a conflict");
+    return fail(Code::malformed,
+                "evidence that a member sent conflicting ceremony messages must be two hellos or "
+                "two deals");
   }
   const Id ceremony = id(proposal);
   if (!is_of(ceremony, first.body) || !is_of(ceremony, second.body)) {
-    return fail(Code::malformed, "the messages are not of this ceremony");
+    return fail(
+        Code::malformed,
+        "the two messages given as evidence of a conflict do not both belong to this ceremony");
   }
   for (const Member& member :
        (label == deal_label_of(proposal) ? proposal.dealers() : proposal.target).members) {
@@ -378,7 +404,9 @@ Result<Identifier> validate_equivocation(const Proposal& proposal, std::string_v
       return member.index;
     }
   }
-  return fail(Code::signature_invalid, "no member of this ceremony signed both messages");
+  return fail(
+      Code::signature_invalid,
+      "no member of this ceremony signed both messages that were given as evidence of a conflict");
 }
 
 Result<std::optional<AbortReason>> validate_evidence(const Proposal& proposal,

@@ -47,7 +47,7 @@ Result<dkg::Commitments> read_commitments(encoding::Reader& reader, const Member
   }
   if (commitments.size() != members.threshold && !QUORATE_PLANTED(unchecked_threshold)) {
     return fail(Code::malformed,
-                "malformed epoch record: a record must have exactly t commitments");
+                "malformed epoch record: the number of commitments must equal the threshold");
   }
   return commitments;
 }
@@ -201,9 +201,10 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
 
   // Callers rely on it: a root of any other purpose than these and x509-ca has an Ed25519 key.
   if (version == 3 && (!is_rsa || !statement::allows_rsa_without_constraints(record.purpose)))
-    return fail(Code::malformed,
-                "malformed epoch record: a record of version 3 must be of an RSA root for OpenPGP "
-                "or cosign");
+    return fail(
+        Code::malformed,
+        "malformed epoch record: a record of version 3 must describe an RSA root for OpenPGP "
+        "or cosign");
   if (version == 2) {
     QUORATE_TRY(const ByteView terms, reader.blob(largest_terms, "terms"));
     if (record.purpose != x509::root_purpose || !x509::decode_terms(terms))

@@ -25,7 +25,8 @@ Result<std::set<Bytes>> read_ascending(encoding::Reader& in, std::size_t max_cou
     QUORATE_TRY(const ByteView read, in.blob(largest_item, field));
     Bytes item(read.begin(), read.end());
     if (i > 0 && text_of(item) <= text_of(*items.rbegin()))
-      return fail(Code::malformed, std::string(field) + " must be sorted, without duplicates");
+      return fail(Code::malformed, "the hand-over note's " + std::string(field) +
+                                       " must be sorted, without duplicates");
     items.insert(std::move(item));
   }
   return items;
@@ -45,7 +46,9 @@ Result<HandoverNote> decode_note(ByteView body) {
   for (const Bytes& blob : keys) {
     const Result<ssh::PublicKey> key = ssh::PublicKey::parse(blob);
     if (!key || !statement::root_id_of(*key))
-      return fail(Code::malformed, "a revocation root must have an Ed25519 or RSA key");
+      return fail(
+          Code::malformed,
+          "the hand-over note names a revocation root whose key is neither Ed25519 nor RSA");
     note.list_roots.insert(*key);
   }
   QUORATE_TRY(note.retirements, read_ascending(in, max_retirements, "retirements"));
@@ -53,7 +56,9 @@ Result<HandoverNote> decode_note(ByteView body) {
     const Result<Retirement> retirement = decode_retirement(bytes);
     if (!retirement || retirement->root_id != note.root_id ||
         retirement->what == Retirement::What::take_back)
-      return fail(Code::malformed, "a note may have only retirements and drills of its own root");
+      return fail(Code::malformed,
+                  "the hand-over note has an entry that is not a valid retirement or drill of the "
+                  "root being handed over");
   }
   QUORATE_TRY(note.first_bundle, in.array<32>("the first bundle"));
   QUORATE_TRY(const std::uint16_t count, in.count(max_parts, "parts"));
@@ -82,7 +87,7 @@ Result<Published> read_published(encoding::Reader& in) {
 
 Result<HandoverNames> read_names(encoding::Reader& in) {
   if (in.left() >= largest_part_of_names)
-    return fail(Code::too_large, "a part with names may have at most 768 KiB");
+    return fail(Code::too_large, "a part of the hand-over has more than 768 KiB of released names");
   // Above what any release has. A longer one could grow when it is merged, and then no honest
   // member could hand it on.
   constexpr std::size_t max_name_length = 1024;
@@ -93,9 +98,12 @@ Result<HandoverNames> read_names(encoding::Reader& in) {
     QUORATE_TRY(const ByteView name, in.blob(max_name_length, "a name"));
     QUORATE_TRY(const ByteView content, in.blob(longest_content, "a name's content"));
     QUORATE_TRY(const std::uint64_t since_s, in.u64("since"));
-    if (since_s > INT64_MAX) return fail(Code::malformed, "a name's time is out of range");
+    if (since_s > INT64_MAX)
+      return fail(Code::malformed,
+                  "a released name in the hand-over has a timestamp that is out of range");
     if (i > 0 && text_of(name) <= names.back().name)
-      return fail(Code::malformed, "names must be sorted, without duplicates");
+      return fail(Code::malformed,
+                  "the released names in the hand-over must be sorted, without duplicates");
     names.push_back({std::string(text_of(name)), std::string(text_of(content)), since_s});
   }
   return names;
@@ -168,7 +176,8 @@ Result<HandoverPart> decode_part(ByteView bytes) {
   } else if (kind == names_part) {
     QUORATE_TRY(part, read_names(in));
   } else {
-    return fail(Code::malformed, "a part must be of kind 1 or 2");
+    return fail(Code::malformed, "a part of the hand-over has the unknown kind " +
+                                     std::to_string(kind) + "; this release reads kinds 1 and 2");
   }
   QUORATE_CHECK(in.finish("the part"));
   return part;

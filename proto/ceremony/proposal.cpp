@@ -25,7 +25,8 @@ void write(encoding::Writer& writer, const MemberSet& member_set) {
 
 Status check_ascending(const std::vector<Identifier>& indices, std::string_view subject) {
   if (std::adjacent_find(indices.begin(), indices.end(), std::greater_equal<>()) != indices.end()) {
-    return fail(Code::malformed, std::string(subject) + " are not strictly ascending");
+    return fail(Code::malformed, "malformed ceremony proposal: " + std::string(subject) +
+                                     " are not strictly ascending");
   }
   return Done{};
 }
@@ -43,7 +44,8 @@ Result<MemberSet> read_member_set(encoding::Reader& reader) {
     QUORATE_TRY(const Identifier index, Identifier::make(number));
     QUORATE_TRY(const Point identity, parse_known_point_vartime(key));
     if (!identities.insert(identity).second) {
-      return fail(Code::malformed, "two members have the same identity key");
+      return fail(Code::malformed,
+                  "invalid ceremony proposal: two members have the same identity key");
     }
     indices.push_back(index);
     member_set.members.push_back({index, identity});
@@ -109,7 +111,8 @@ Result<Kind> kind_of(std::uint8_t number) {
   for (const Kind kind : {Kind::create, Kind::refresh, Kind::reshare, Kind::import, Kind::deal}) {
     if (static_cast<std::uint8_t>(kind) == number) return kind;
   }
-  return fail(Code::malformed, "unknown ceremony kind " + std::to_string(number));
+  return fail(Code::malformed,
+              "the proposal has the unknown ceremony kind " + std::to_string(number));
 }
 
 Status check_quorum(const MemberSet& member_set) {
@@ -138,7 +141,9 @@ Status check_quorum_of_one(const Proposal& proposal) {
                 "65535 of epoch 0");
   }
   if (proposal.target.find(base.members.front().identity) != nullptr) {
-    return fail(Code::limits, "the key that is imported is the identity key of a member");
+    return fail(Code::limits,
+                "the key that is imported is the identity key of a member; a node's identity key "
+                "can't become a root");
   }
   if (proposal.purpose == "bundle" || proposal.purpose == "revocation") {
     return fail(Code::limits, "a root of purpose " + proposal.purpose +
@@ -157,7 +162,9 @@ Status check_rsa_dealer(const Proposal& proposal) {
                 "name a key only to import it");
   }
   if (proposal.target.find(proposal.base.members.front().identity) != nullptr) {
-    return fail(Code::limits, "the dealer's key is the identity key of a member");
+    return fail(Code::limits,
+                "invalid ceremony proposal: the dealer's key is the identity key of a member, and "
+                "must be a separate key");
   }
   if (!rsa::is_modulus_bits(proposal.modulus_bits)) {
     return fail(Code::limits, "an RSA root must have 2048, 3072 or 4096 bits, not " +
@@ -185,7 +192,8 @@ Status check_base(const Proposal& proposal) {
   if (proposal.kind == Kind::refresh &&
       (base.threshold != proposal.target.threshold || base.members != proposal.target.members)) {
     return fail(Code::limits,
-                "a refresh keeps the threshold and all members; a reshare changes them");
+                "a refresh keeps the threshold and all members; to change them, use `quorate root "
+                "reshare`");
   }
   return Done{};
 }
@@ -262,7 +270,7 @@ Bytes encode(const Proposal& proposal) {
 
 Result<Proposal> decode_proposal(ByteView bytes) {
   if (bytes.size() > largest_proposal) {
-    return fail(Code::too_large, "a proposal may have at most 32 KiB");
+    return fail(Code::too_large, "a ceremony proposal may have at most 32 KiB");
   }
   encoding::Reader reader(bytes);
   Proposal proposal;
@@ -270,7 +278,9 @@ Result<Proposal> decode_proposal(ByteView bytes) {
   QUORATE_TRY(const std::uint8_t kind, reader.u8("kind"));
   QUORATE_TRY(const std::uint8_t algorithm, reader.u8("algorithm"));
   if (version < 1 || version > 3) {
-    return fail(Code::malformed, "this program knows proposals of versions 1 to 3 only");
+    return fail(Code::malformed, "the ceremony proposal has version " + std::to_string(version) +
+                                     ", and this release reads only versions 1 to 3; upgrade, if "
+                                     "the proposer runs a newer release");
   }
   proposal.follows_import = (kind & imported_bit) != 0;
   QUORATE_TRY(proposal.kind, kind_of(kind & (imported_bit - 1)));
@@ -351,7 +361,9 @@ Status check(const Proposal& proposal) {
   QUORATE_CHECK(check_epoch(proposal));
   if (proposal.not_after <= proposal.not_before ||
       proposal.not_after - proposal.not_before > max_window_s) {
-    return fail(Code::outside_window, "a proposal may be valid for at most 30 days");
+    return fail(
+        Code::outside_window,
+        "a ceremony proposal must end after it begins, and may be valid for at most 30 days");
   }
   return Done{};
 }

@@ -107,7 +107,8 @@ Result<ToDealer> decode_carried(std::string_view label, std::string_view text) {
   QUORATE_TRY(Proposal proposal, decode_proposal(parts.proposal));
   QUORATE_CHECK(check(proposal));
   if (proposal.kind != Kind::deal && proposal.kind != Kind::import)
-    return fail(Code::malformed, "its ceremony is not a deal or an import");
+    return fail(Code::malformed,
+                "the dealer file's ceremony is not a deal or an import of an RSA key");
   parts.hellos.insert(parts.hellos.end(), parts.deals.begin(), parts.deals.end());
   return ToDealer{std::move(proposal), std::move(parts.hellos)};
 }
@@ -203,9 +204,10 @@ Status check_rsa_change(const Proposal& proposal) {
   const std::size_t of_one = (change.threshold - 1U) * change.base.modulus.size() +
                              change.members * rsa::envelope_size(sub_share_bits(change));
   if (of_one * proposal.base.members.size() <= sub_deals_limit) return Done{};
-  return fail(Code::limits,
-              "the deals of so many members, for a key so long, would not fit into a message: "
-              "reshare to fewer");
+  return fail(
+      Code::limits,
+      "with this RSA key size and number of members, the deals would not fit into a message; "
+      "reshare to fewer members");
 }
 
 void write_dealt(encoding::Writer& writer, const rsa::SubDeal& deal) {

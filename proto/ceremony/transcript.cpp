@@ -265,7 +265,8 @@ Checked<Deal> check_deal(const Proposal& proposal, const encoding::Hash& hellos,
   if (!deal) return signed_nonsense(dealer, deal.error().message);
   if (deal->sender != dealer.index) return signed_nonsense(dealer, "signed for another index");
   if (deal->hellos != hellos) {
-    return fault(Code::message_differs, name_of(dealer) + " saw different hello messages");
+    return fault(Code::message_differs,
+                 name_of(dealer) + " saw different hello messages in this ceremony");
   }
   if (const Status constant = check_dealt(proposal, *deal); !constant) {
     return signed_nonsense(dealer, constant.error().message);

@@ -29,7 +29,9 @@ Result<WaitingFile> decode_waiting_file(std::string_view text) {
   QUORATE_TRY(const Bytes bytes, ssh::from_armour(armour_label, text, waiting_file_limit));
   encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t format, in.u8("version"));
-  if (format != 1) return fail(Code::malformed, "it was written by a newer release");
+  if (format != 1)
+    return fail(Code::malformed,
+                "the ceremony file was written by a newer release; upgrade this program");
   WaitingFile file;
   QUORATE_TRY(const ByteView body, in.blob(largest_proposal, "proposal"));
   append(file.body, body);

@@ -14,7 +14,10 @@ const SignedChange* ChangeSet::find(const Hash& id) const {
 }
 
 Result<std::vector<VerifiedChange>> ChangeSet::verify(const Pack& pack) const {
-  if (pack.root != root_) return fail(Code::unknown_root, "these changes are of another root");
+  if (pack.root != root_)
+    return fail(Code::unknown_root,
+                "the received changes to people and policy belong to another root than the one "
+                "that is followed here");
   std::vector<VerifiedChange> verified;
   std::set<Hash> seen;
   for (const SignedChange& change : pack.changes) {
@@ -22,7 +25,8 @@ Result<std::vector<VerifiedChange>> ChangeSet::verify(const Pack& pack) const {
     if (changes_.contains(id) || !seen.insert(id).second) continue;
     if (!ed25519::verifies_for(root_, statement::pae(change_type, change.payload),
                                change.signature))
-      return fail(Code::signature_invalid, "a change is not signed by its root");
+      return fail(Code::signature_invalid,
+                  "a received change to people and policy is not signed by its root");
     QUORATE_TRY(Entries entries, decode(change.payload));
     verified.push_back({id, change, std::move(entries)});
   }

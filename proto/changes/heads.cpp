@@ -90,9 +90,11 @@ Status Heads::check_follows_head(const Entry& entry, std::uint64_t now_s) const 
   if (entry.type != EntryType::claim) return Done{};
   const std::vector<std::string> expires = values_of(head.agreed, Field::expires);
   if (head.only_entry() == nullptr || expires.empty())
-    return fail(Code::field_not_allowed, name + " is not invited");
+    return fail(Code::field_not_allowed,
+                name + " is not invited; ask an operator to run `quorate invite`");
   if (now_s < whole_number(expires.front()).value_or(0)) return Done{};
-  return fail(Code::expired, "the invitation of " + name + " has ended");
+  return fail(Code::expired,
+              "the invitation of " + name + " has ended; ask an operator for a new one");
 }
 
 Status Heads::check_next(const Entries& entries, std::uint64_t now_s) const {

@@ -33,7 +33,9 @@ bool is_pack(ByteView bytes) {
 }
 
 Result<Pack> decode_pack(ByteView bytes) {
-  if (!is_pack(bytes)) return fail(Code::malformed, "this is not a pack of changes");
+  if (!is_pack(bytes))
+    return fail(Code::malformed,
+                "the data is not a pack of changes to people and policy: its header is missing");
   encoding::Reader in(bytes.subspan(2 + pack_type.size()));
   Pack pack{};
   QUORATE_TRY(pack.root, in.array<32>("the root id"));

@@ -118,7 +118,8 @@ Result<unsigned> Connection::perform(const std::string& url, std::string& body,
                                      std::size_t max_size) {
   CURL* curl = handle_->curl.get();
   const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline_ - Clock::now());
-  if (left.count() <= 0) return unavailable(url, "the deadline has passed");
+  if (left.count() <= 0)
+    return unavailable(url, "the deadline passed before the request could be sent");
   if (!handle_->ca_file.empty()) {
     // The library would read all of any file, and wait for ever at a pipe.
     const Result<std::string> fits =

@@ -83,7 +83,10 @@ Status set_up(SSL_CTX* tls, TlsRole role, const ed25519::SigningKey& identity) {
       SSL_CTX_use_PrivateKey(tls, key.get()) == 1 &&
       (role == TlsRole::node ||
        SSL_CTX_set_alpn_protos(tls, offer.data(), static_cast<unsigned>(offer.size())) == 0);
-  if (!done) return fail(Code::internal, "OpenSSL rejects our TLS settings");
+  if (!done)
+    return fail(Code::internal,
+                "this system's OpenSSL rejects the TLS settings that nodes and clients need (TLS "
+                "1.3 with Ed25519)");
   return Done{};
 }
 
@@ -116,7 +119,9 @@ Result<encoding::Protocol> agreed_protocol(const SSL* connection) {
   if (name == "quorate/3") return encoding::Protocol::v3;
   if (name == "quorate/2") return encoding::Protocol::v2;
   if (name == "quorate/1") return encoding::Protocol::v1;
-  return fail(Code::unreachable, "the peer does not speak quorate/1, quorate/2 or quorate/3");
+  return fail(Code::unreachable,
+              "the peer does not speak quorate/1, quorate/2 or quorate/3 (ALPN); check that the "
+              "address is a node's, with no TLS proxy in between");
 }
 
 Result<PrivateKey> private_key(const ed25519::SigningKey& identity) {

@@ -116,8 +116,8 @@ Result<std::optional<Bytes>> TlsStream::next_frame() {
   const std::size_t framed = next ? length_size + next->size() : undelivered_;
   if (next) undelivered_ -= framed;
   if (framed > length_size + longest_message_) {
-    return fail(Code::too_large,
-                "a frame of more than " + std::to_string(longest_message_) + " bytes");
+    return fail(Code::too_large, "the peer sent a frame of more than " +
+                                     std::to_string(longest_message_) + " bytes");
   }
   return next;
 }

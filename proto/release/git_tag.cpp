@@ -72,7 +72,7 @@ Result<GitTag> parse_tag(std::string_view text) {
   }
   if (!is_hex(head[0], 40) && !is_hex(head[0], 64)) return wrong_line(0, "has no object id");
   if (std::ranges::count(split("commit tag tree blob", ' '), head[1]) == 0)
-    return wrong_line(1, "has no type of object");
+    return wrong_line(1, "has an object type other than commit, tag, tree or blob");
   const bool has_narrow_name = is_narrow_tag_name(head[2]);
   if (!has_narrow_name && !is_tag_name(head[2]))
     return wrong_line(2, "has a name that git refuses, or one with hidden characters");

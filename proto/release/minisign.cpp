@@ -34,13 +34,14 @@ std::vector<std::string> lines_in(std::string_view saved_text) {
 }  // namespace
 
 Status check_comment(std::string_view comment) {
-  if (comment.empty()) return fail(Code::malformed, "the comment is empty");
+  if (comment.empty()) return fail(Code::malformed, "the minisign trusted comment is empty");
   if (comment.size() > comment_limit)
-    return fail(Code::too_large, "the comment has more than 1,000 bytes");
+    return fail(Code::too_large, "the minisign trusted comment has more than 1,000 bytes");
   for (const std::string_view field : split(comment, '\t')) {
     if (!utf8::is_printable(field))
-      return fail(Code::malformed,
-                  "the comment must be UTF-8 without control or hidden characters");
+      return fail(
+          Code::malformed,
+          "the minisign trusted comment must be UTF-8 without control or hidden characters");
   }
   return Done{};
 }

@@ -71,7 +71,7 @@ Status check_form(const PathInfo& info) {
   QUORATE_CHECK(check_path(info.path));
   if (info.nar_size == 0) return fail(Code::malformed, "NarSize must be a number above 0");
   if (info.references.size() > UINT16_MAX)
-    return fail(Code::malformed, "a path may have at most 65,535 references");
+    return fail(Code::malformed, "a Nix store path may have at most 65,535 references");
   std::string_view before;
   for (const std::string& reference : info.references) {
     QUORATE_CHECK(check_path(reference));

@@ -50,7 +50,10 @@ Result<Key> claimed_key(encoding::Reader in) {
   QUORATE_TRY(const std::uint8_t algorithm, in.u8("the algorithm"));
   if (algorithm == rsa_suite.algorithm) {
     QUORATE_TRY(const ByteView modulus, read_mpi(in));
-    if (modulus.empty() || modulus.size() > 512) return fail(Code::malformed, "no root's modulus");
+    if (modulus.empty() || modulus.size() > 512)
+      return fail(Code::malformed,
+                  "the OpenPGP key's RSA modulus is empty or longer than 4096 bits, so it is not a "
+                  "root's key");
     return Key{ssh::PublicKey::of_rsa_root(modulus), created};
   }
   QUORATE_CHECK(in.raw(before_point.size(), "the curve"));
@@ -342,7 +345,9 @@ Result<Packets> read_packets(std::string_view label, std::string_view file) {
       if (!is_checksum && line.find(':') == std::string_view::npos) digits += line;
     }
   }
-  if (is_inside) return fail(Code::malformed, "the line " + end + " is missing");
+  if (is_inside)
+    return fail(Code::malformed,
+                "the OpenPGP armour is truncated: the line " + end + " is missing");
   return parse_packets(bytes);
 }
 
@@ -365,8 +370,9 @@ Result<SignedFile> read_signed(std::string_view file) {
     out.text = clear_text(file.substr(0, at));
   }
   if (out.text && file.find("-----BEGIN", at + 1) != std::string_view::npos)
-    return fail(Code::malformed,
-                "there is more than one signed part, and tools differ in which they read");
+    return fail(
+        Code::malformed,
+        "the file has more than one signed part, and OpenPGP tools differ in which they read");
   QUORATE_TRY(out.signatures, read_packets(signature_label, file.substr(at)));
   if (out.signatures.empty()) return fail(Code::malformed, "there is no OpenPGP signature");
   return out;

@@ -57,19 +57,21 @@ Status check_form(const SelfSignature& self) {
                 "invalid OpenPGP self-signature: a revocation must have no expiry and no user id");
   }
   if (self.user_id.size() <= user_id_limit) return Done{};
-  return fail(Code::malformed, "a user id may have at most 2,048 bytes");
+  return fail(Code::malformed, "an OpenPGP user id may have at most 2,048 bytes");
 }
 
 Status check_times(const SelfSignature& self, std::uint64_t requested_s) {
   if (self.created > self.time || self.time > requested_s) {
     return fail(Code::validity_not_allowed,
-                "a self-signature's time must lie between the key's creation and the request");
+                "an OpenPGP self-signature's time must lie between the key's creation and the "
+                "request; check the client's clock");
   }
   if (self.expires == 0 ||
       (self.expires > requested_s && self.expires - self.created <= UINT32_MAX))
     return Done{};
   return fail(Code::validity_not_allowed,
-              "a key must expire after the request, and within 136 years of its creation");
+              "an OpenPGP key must expire after the request, and within 136 years of its creation; "
+              "correct --valid");
 }
 
 Draft draft_of(const SelfSignature& self, const ssh::PublicKey& root) {
@@ -137,7 +139,7 @@ Status Certificate::merge(const Certificate& other) {
 
 Result<Certificate> verify_certificate(ByteView bytes, const ssh::PublicKey& root) {
   if (bytes.size() > certificate_limit)
-    return fail(Code::too_large, "a root's certificate may have at most 64 KiB");
+    return fail(Code::too_large, "a root's OpenPGP certificate may have at most 64 KiB");
   const auto foreign = fail(
       Code::malformed, "this is not a certificate that `quorate root certify` made for this root");
   QUORATE_TRY(const Packets packets, parse_packets(bytes));
@@ -154,7 +156,8 @@ Result<Certificate> verify_certificate(ByteView bytes, const ssh::PublicKey& roo
     QUORATE_TRY(const SelfSignature self, self_signature_in(parsed, *key, user_id));
     if (parsed.value.empty() || !out.signatures.emplace(self, parsed.value).second) return foreign;
     if (!is_signed_by(root, draft_of(self, root).message, parsed.value)) {
-      return fail(Code::signature_invalid, "a self-signature of the certificate does not verify");
+      return fail(Code::signature_invalid,
+                  "a self-signature of the root's OpenPGP certificate does not verify");
     }
   }
   if (text_of(encode(out.packets())) != text_of(bytes)) return foreign;

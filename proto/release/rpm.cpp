@@ -186,12 +186,13 @@ Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet) {
   for (const auto& [tag, entry] : entries) {
     QUORATE_TRY(const ByteView value, value_of(entry));
     if (data.size() + value.size() > max_header_size)  // entries may overlap
-      return fail(Code::too_large, "the package's signatures have more than 16 MiB");
+      return fail(Code::too_large, "the rpm package's signatures have more than 16 MiB");
     data.resize(data.size() + padding(data.size(), width_of(entry)));
     index.u32(tag).u32(entry.type).u32(static_cast<std::uint32_t>(data.size())).u32(entry.count);
     append(data, value);
     if (data.size() > package.signatures.size() + packet.size() + digits.size())
-      return fail(Code::malformed, "the package's signatures overlap");
+      return fail(Code::malformed,
+                  "malformed rpm package: the entries of its signature header overlap");
   }
   const auto count = static_cast<std::uint32_t>(entries.size() + 1);
   const auto size = static_cast<std::uint32_t>(data.size());

@@ -106,9 +106,9 @@ Result<Sums> parse_sums(std::string_view text) {
                      is_path(name, "._+~@/-");
     if (is_new) out.files.push_back({std::move(name), *function, hash});
     if (out.files.size() > max_sums)
-      return fail(Code::too_large, "a list may have at most 1,000 files");
+      return fail(Code::too_large, "a checksum list may have at most 1,000 files; split it");
   }
-  if (out.files.empty()) return fail(Code::malformed, "the list names no file");
+  if (out.files.empty()) return fail(Code::malformed, "the checksum list names no file");
   return out;
 }
 
