@@ -85,7 +85,8 @@ Answered<Done> AcmeOrders::begin_validation(const ClientCall& incoming, const No
     return refuse(Code::malformed, "the order has no name at index " + std::to_string(call.place));
   QUORATE_CHECK(check_own_stamp(order, identity_.public_key()));
   const std::uint64_t now_s = time_s(journal_, now);
-  if (now_s >= acme::end_of(params)) return refuse(Code::expired, "the order has expired");
+  if (now_s >= acme::end_of(params))
+    return refuse(Code::expired, "the ACME order has expired; create a new one");
   const statement::Statement trial = acme::trial_statement(params);
   QUORATE_TRY(const Root* const root, root_for_order(trial, now));
   QUORATE_TRY(const policy::AcmeRules* const rules, validator_.validate_order(params, trial, now));
@@ -125,8 +126,12 @@ Answered<const Root*> AcmeOrders::root_for_order(const statement::Statement& tri
   if (std::string share = custody_.share_problem(root->share->key()); !share.empty())
     return refuse(Code::custody_unavailable, std::move(share));
   if (!config_.validation)
-    return refuse(Code::prober_unavailable, "this node's node.toml has no [validation]");
-  if (!prober_) return refuse(Code::prober_unavailable, "this node can't reach its prober");
+    return refuse(Code::prober_unavailable,
+                  "this node can't validate ACME challenges: its node.toml has no [validation]");
+  if (!prober_)
+    return refuse(Code::prober_unavailable,
+                  "this node can't reach its prober, which validates ACME challenges; its operator "
+                  "must check quorate-prober");
   return root;
 }
 

@@ -105,9 +105,9 @@ Answered<Done> Guests::admit(const ClientCall& incoming, const Now& now) {
 
 Answered<Pass> Guests::answer(const Point& client, const Visit& call, const Now& now) {
   if (!clients_.is_guest(client)) return Pass{Passes::ttl_s};  // known clients need no pass
-  if (!passes_.may_visit(client, ticks(now))) return guest_is_hasty("visit");
+  if (!passes_.may_visit(client, ticks(now))) return guest_is_hasty("try to log in");
   Answered<GuestPass> pass = validate_visit(client, call, now);
-  if (pass && !passes_.give(*pass)) pass = guest_is_hasty("of one person log in");
+  if (pass && !passes_.give(*pass)) pass = guest_is_hasty("with this person's identity log in");
   if (pass) return Pass{Passes::ttl_s};
   if (pass.error().error.code != Code::provider_pending)
     passes_.count_refused_visit(client, ticks(now));

@@ -95,7 +95,9 @@ Status validate_first_signature(RequestEvaluation& evaluation, const Root& root,
     return fail(Code::malformed,
                 "malformed request: `first` must be 64 bytes, and is only for minisign");
   if (!ed25519::verifies(root.record.group_key(), file->blake2b, first))
-    return fail(Code::signature_invalid, "`first` is not this root's signature of the file");
+    return fail(Code::signature_invalid,
+                "`first` in the minisign request is not this root's signature of the file, so the "
+                "trusted comment can't be signed");
   append(evaluation.first, first);
   evaluation.request_id = statement::comment_request_id(evaluation.statement_id, first);
   return Done{};
@@ -302,13 +304,15 @@ Status RequestValidator::identify_subscriber(RequestEvaluation& evaluation, cons
                                  time.monotonic_ms,
                                  std::max(acme::count_results(evidence), limits::min_results))) {
     evaluation.wait_s = busy_wait_s;
-    return fail(Code::busy, "this client sent too many validation results to verify");
+    return fail(Code::busy,
+                "this client sent too many ACME validation results to verify; the limit is " +
+                    std::to_string(config_.limits.results_per_minute) + " a minute");
   }
   QUORATE_CHECK(check_own_stamp(evidence.order, self_));
   // The order's expiry needs its own check. The statement's time has been checked, but the
   // statement is matched to the order only at the end.
   if (time.wall_ms / 1000 >= acme::end_of(params))
-    return fail(Code::expired, "the order has expired");
+    return fail(Code::expired, "the ACME order has expired; create a new one");
   // If the profile was removed after the order was stamped, default requirements apply here. The
   // policy then refuses the request with a more useful reason.
   const ceremony::MemberSet& members = root.record.members;

@@ -26,7 +26,8 @@ Status check_self_signature(const openpgp::Certificate& stored, const openpgp::S
   // ones exist and how they are encoded.
   if (is_imported) return stored.check_created(self.created);
   if (!utf8::is_printable(self.user_id))
-    return fail(Code::field_not_allowed, "user id: it must be printable UTF-8");
+    return fail(Code::field_not_allowed,
+                "user id: the user id of a root's OpenPGP certificate must be printable UTF-8");
   return stored.check_fits(self);
 }
 

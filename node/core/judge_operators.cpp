@@ -63,7 +63,9 @@ Status RequestValidator::identify_among_operators(RequestEvaluation& evaluation,
     for (const statement::Requester& signer : verified.requesters) {
       if ((!signer.key || signer.key->blob() != change->proposer) &&
           !QUORATE_PLANTED(proposer_unchecked))
-        return fail(Code::requesters_differ, "only the key that a change names can propose it");
+        return fail(Code::requesters_differ,
+                    "a change of people or policy must be requested with the key that it names as "
+                    "its proposer");
     }
     QUORATE_TRY(const changes::Entries entries, changes::decode(change->payload));
     if (const changes::Entry& first = entries.front(); first.type == changes::EntryType::claim) {
@@ -85,7 +87,9 @@ Status RequestValidator::identify_among_operators(RequestEvaluation& evaluation,
   // These checks fail before `evaluation.requester` is set. No verdict is then recorded, so unknown
   // parties cannot fill the ledger.
   if (evaluation.claim && verified.approvers.empty())
-    return fail(Code::key_unknown, "this node has no open invitation of that name for that token");
+    return fail(Code::key_unknown,
+                "this node has no open invitation of that name for that token; ask an operator for "
+                "a new one from `quorate invite`");
   QUORATE_CHECK(is_claimable);
   if (!evaluation.claim && requester::is_key(verified.person)) {
     QUORATE_TRY(const std::size_t agreeing,
@@ -139,7 +143,8 @@ Status RequestValidator::check_claim(const RequestEvaluation& evaluation,
                                      const changes::Entry& entry) {
   if (!entry.attributes.contains(
           changes::key_attribute(*evaluation.requester->requesters.front().key)))
-    return fail(Code::requester_not_allowed, "a claim must be signed by the key that it contains");
+    return fail(Code::requester_not_allowed,
+                "the claim of an invitation must be signed by the key that it registers");
   QUORATE_CHECK(check_not_revoked(entry.name, evaluation.requester->approvers.front().key));
   const RequestEvaluation::Claim& claim = *evaluation.claim;
   QUORATE_TRY(const auto earlier,

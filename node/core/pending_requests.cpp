@@ -193,7 +193,8 @@ Answered<Done> PendingRequests::take_pending(const Point& client, statement::Req
   if (!evaluation.status && !evaluation.lacks_only_approvals() && !lacks_administrator)
     return Unexpected(evaluation.refused().refusal);
   if (evaluation.claim)
-    return refuse(Code::evidence_malformed, "a claim can't be queued for approval");
+    return refuse(Code::evidence_malformed,
+                  "the claim of an invitation can't be queued for approval");
   // A change is exempt: it is bound to its proposer's key, whose name here may have changed.
   if (before != nullptr && before->requester != evaluation.requester->person &&
       stmt.kind != statement::Kind::change)

@@ -206,7 +206,8 @@ std::optional<std::string> PolicyInForce::shared_operator(const ssh::PublicKey& 
 
 Status PolicyInForce::check_follows(const changes::RootId& root) const {
   if (files_.follow == root) return Done{};
-  return fail(Code::unknown_root, "this node does not follow that root");
+  return fail(Code::unknown_root,
+              "this node does not follow that root for changes of people and policy");
 }
 
 Result<bool> PolicyInForce::take_changes(ByteView pack, const Now& now) {

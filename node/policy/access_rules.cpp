@@ -121,12 +121,15 @@ Check check_holder(const Case& context, const Template& subject, const AccessPay
       subject.fill(identity_of(context.facts.judgement, context.contents));
   if (!filled) return field(context, "access.subject", "sub.id: " + filled.error().message);
   if (!is_subject(*filled)) {
-    return field(context, "access.subject", "sub.id would contain characters that are not allowed");
+    return field(context, "access.subject",
+                 "sub.id: the profile's `subject` does not expand to 1 to " +
+                     std::to_string(subject_limit) +
+                     " printable ASCII characters for this requester");
   }
   if (payload.sub_id != *filled) {
     return field(context, "access.subject",
-                 "sub.id " + shown(payload.sub_id) + " is not who the evidence names; it must be " +
-                     shown(*filled));
+                 "sub.id " + shown(payload.sub_id) +
+                     " does not match the authenticated requester; it must be " + shown(*filled));
   }
   // The provider and its subject may stand beside it, both, and as the token has them.
   if (!payload.sub_idp && !payload.sub_idp_sub) return std::nullopt;
@@ -174,11 +177,13 @@ Check check_derived(const Case& context, const AccessPayload& payload) {
   const std::string hash = to_hex(context.profile.hash);
   if (payload.pol_name != context.profile.name || payload.pol_sha256 != hash) {
     return field(context, "access",
-                 "pol must be the profile " + context.profile.name + " with the hash " + hash);
+                 "pol in the access statement must name the profile " + context.profile.name +
+                     " with the hash " + hash);
   }
   if (!payload.ev.empty()) {
     return field(context, "access",
-                 "ev must be empty: all evidence here is bound to the statement itself");
+                 "ev must be empty in the access statement: evidence is sent with the request, not "
+                 "listed in the payload");
   }
   return std::nullopt;
 }
@@ -190,7 +195,8 @@ Check AccessRules::check_before_limits(const Case& context) const {
   if (lifetime_s <= max_lifetime_s) return std::nullopt;
   return breach(context, "access.max_life", Code::validity_not_allowed,
                 "profile " + context.profile.name + " allows at most " +
-                    format_duration(max_lifetime_s) + "; this asks for " +
+                    format_duration(max_lifetime_s) +
+                    " as an access statement's lifetime (`max_life`); this asks for " +
                     format_duration(lifetime_s));
 }
 

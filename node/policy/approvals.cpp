@@ -86,7 +86,8 @@ Error passed_over(const Approver& approver, const Case& context) {
                                           " that profile " + context.profile.name + " allows"};
     }
   }
-  return {Code::approval_missing, by + " does not count, or was already counted"};
+  return {Code::approval_missing, by + " does not count: the approver's group or key fits no open "
+                                       "approval rule, or they were already counted"};
 }
 
 // One of the people who approved: for each rule that he could serve, by which approval.

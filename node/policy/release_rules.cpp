@@ -188,7 +188,8 @@ Check check_release(const Case& context, const ReleaseRules& rules) {
     const std::uint64_t max_size = rules.max_size.value_or(UINT64_MAX);
     if (file->size > max_size)
       return not_released(context, "max_size",
-                          "the file has more than " + std::to_string(max_size) + " bytes");
+                          "the file has more than " + std::to_string(max_size) +
+                              " bytes, which is the limit of profile " + context.profile.name);
     // Tabs separate fields as blanks do, so no star passes one.
     std::string comment = file->comment;
     std::ranges::replace(comment, '\t', ' ');

@@ -246,13 +246,15 @@ Check check_evidence(const Case& context) {
   if (evidence == Evidence::key_touch && !any([](const Requester& requester) {
         return requester.fido && requester.fido->touched();
       })) {
-    return needs(context, Code::touch_required, "a FIDO key (sk-) that was touched");
+    return needs(context, Code::touch_required,
+                 "sign the request with a FIDO key (sk-), and touch it");
   }
   if (evidence == Evidence::key_verified && !any([](const Requester& requester) {
         return requester.fido && requester.fido->touched() && requester.fido->person_verified();
       })) {
     return needs(context, Code::touch_required,
-                 "a FIDO key (sk-) that was touched and asked for its PIN or a fingerprint");
+                 "sign the request with a FIDO key (sk-) that needs a touch and asks for its PIN "
+                 "or a fingerprint");
   }
   return std::nullopt;
 }

@@ -318,8 +318,10 @@ Check check_critical(const Case& context, const SshRules& rules,
   if (const Check violation = check_force_command(context, rules, force_command)) return violation;
   if (source_address != nullptr) return check_source_address(context, rules, *source_address);
   if (!rules.source_address_required) return std::nullopt;
-  return option_not_allowed(context, "ssh.source_address",
-                            "profile " + context.profile.name + " demands a source-address");
+  return option_not_allowed(
+      context, "ssh.source_address",
+      "profile " + context.profile.name +
+          " demands a source-address in the certificate; add -O source-address=NETWORK");
 }
 
 // Whoever can take the address root@ must not become root by it.

@@ -43,15 +43,22 @@ Status check_access(TrustStore& held_trust, Rows& rows, const Statement& stateme
     const bool was_newest = payload.rev_number + 1 == stored_list->number &&
                             payload.iat <= stored_list->issued + statement::list_delivery_s;
     if (payload.rev_list == stored_list->list && (is_newest || was_newest)) return Done{};
-    return not_allowed("rev: this node's newest list is " + stored_list->list + " " +
-                       std::to_string(stored_list->number));
+    return not_allowed("rev: the access statement names revocation list number " +
+                       std::to_string(payload.rev_number) + ", but this node's newest list is " +
+                       stored_list->list + " " + std::to_string(stored_list->number) +
+                       "; the name and the number must match");
   }
   if (payload.rev_number != 0) {
-    return not_allowed("rev.number: this node holds no revocation list, so it must be 0");
+    return not_allowed(
+        "rev.number: this node holds no revocation list, so the access statement must name list "
+        "number 0");
   }
   QUORATE_TRY(const std::optional<BundleRow> bundle, rows.newest_bundle());
   if (bundle && payload.rev_list != bundle->list) {
-    return not_allowed("rev.list: the bundle's list is called " + bundle->list);
+    return not_allowed(
+        "rev.list: the access statement names the wrong revocation list; the trust bundle's list "
+        "is called " +
+        bundle->list);
   }
   return Done{};
 }
@@ -62,7 +69,8 @@ Status check_position(Rows& rows, const BundleContents& proposed, const Hash& ha
   QUORATE_TRY(const std::optional<BundleRow> same, rows.bundle(proposed.version));
   if (same) {
     if (same->hash == hash) return Done{};
-    return not_allowed("version: this node holds another bundle of version " + version);
+    return not_allowed("version: this node holds another bundle of version " + version +
+                       "; a new trust bundle must follow the newest published one");
   }
   QUORATE_TRY(const std::optional<BundleRow> newest, rows.newest_bundle());
   if (newest) {
@@ -70,7 +78,7 @@ Status check_position(Rows& rows, const BundleContents& proposed, const Hash& ha
     return statement::check_follows(proposed, before, newest->payload);
   }
   if (proposed.version != 1) {
-    return not_allowed("version: this node holds no bundle; publish version " +
+    return not_allowed("version: this node holds no earlier trust bundle; publish version " +
                        std::to_string(proposed.version - 1) + " first");
   }
   return Done{};
@@ -83,7 +91,8 @@ Status check_imported(const KnownRoots& own, const BundleContents& proposed) {
     if (!id || !own.contains(*id) || !own.at(*id).is_imported || root.members.empty()) continue;
     if (root.members.size() != 1 || root.members.front().bytes() != *id) {
       return not_allowed("roots: " + root.name +
-                         " was imported, so it is 1 of 1, with its own key as the member");
+                         " was imported, so the trust bundle must list it as 1 of 1, with its own "
+                         "key as the only member");
     }
   }
   return Done{};
@@ -97,10 +106,13 @@ Status check_bundle(Rows& rows, const KnownRoots& own, const Statement& statemen
   QUORATE_CHECK(check_position(rows, proposed, hash));
   QUORATE_CHECK(check_imported(own, proposed));
   if (proposed.issued > statement.not_before) {
-    return not_allowed("issued: later than the statement's not_before");
+    return not_allowed("issued: the trust bundle is dated " + statement::utc(proposed.issued) +
+                       ", after the start of the request to sign it (not_before, " +
+                       statement::utc(statement.not_before) + ")");
   }
   if (statement.not_before >= proposed.expires) {
-    return not_allowed("expires: not after the statement's not_before");
+    return not_allowed("expires: the trust bundle expires at " + statement::utc(proposed.expires) +
+                       ", no later than the start of the request to sign it; make a new draft");
   }
   QUORATE_TRY(const std::optional<Hash> approved, rows.approved_bundle(proposed.version));
   if (approved && *approved != hash) {
@@ -198,7 +210,7 @@ class BundleTaker {
       return statement::check_update(bundle, envelope.payload, envelope.signatures);
     }
     if (newest && bundle.version > newest->version) {
-      return fail(Code::field_not_allowed, "version: this node holds " +
+      return fail(Code::field_not_allowed, "version: this node's newest trust bundle is version " +
                                                std::to_string(newest->version) +
                                                "; publish the versions in between first");
     }
@@ -216,7 +228,8 @@ class BundleTaker {
                   "one named with `quorate-node bundle trust`");
     }
     if (bundle.version != 1) {
-      return fail(Code::field_not_allowed, "version: this node holds no bundle; publish version 1");
+      return fail(Code::field_not_allowed,
+                  "version: this node holds no earlier trust bundle; publish version 1 first");
     }
     const Bytes message = statement::pae(envelope.type, envelope.payload);
     bool knows_one = false;
@@ -288,7 +301,10 @@ Status TrustStore::remember(const Statement& statement) {
     QUORATE_CHECK(rows.put_approved_bundle(contents.version, hash));
     QUORATE_TRY(const std::optional<Hash> approved, rows.approved_bundle(contents.version));
     // The same property from the other side: whoever forgot may_sign() writes no verdict.
-    if (approved != hash) return not_allowed("version: another bundle was approved");
+    if (approved != hash)
+      return not_allowed(
+          "version: this node has already approved a different trust bundle of version " +
+          std::to_string(contents.version));
   }
   if (const auto* list = std::get_if<statement::RevocationList>(&statement.body)) {
     QUORATE_TRY(const RevocationContents contents, statement::parse_revocation(list->payload));

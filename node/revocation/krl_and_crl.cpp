@@ -40,7 +40,8 @@ Status check_is_only_newest(const std::vector<IndexedList>& stored,
   if (stored.front().contents.number != requested.number ||
       stored.front().document != requested.list_document)
     return fail(Code::field_not_allowed,
-                "this node's newest list is " + number + ", and the statement names another");
+                "this node's newest list is " + number +
+                    ", but the CRL request is based on a different revocation list");
   return Done{};
 }
 
@@ -117,11 +118,13 @@ Result<Recipe> TrustStore::krl_recipe(const Statement& statement) {
            candidate.document == requested.list_document;
   });
   if (list == stored.end()) {
-    return fail(Code::field_not_allowed,
-                stored.empty() ? "number: this node holds no list of this root"
-                               : "number: this node's newest list is " +
-                                     std::to_string(stored.front().contents.number) +
-                                     ", and of that number it holds no list with this document");
+    return fail(
+        Code::field_not_allowed,
+        stored.empty()
+            ? "number: this node holds no revocation list of this root to build the KRL from"
+            : "number: this node's newest list is " +
+                  std::to_string(stored.front().contents.number) +
+                  ", but the KRL request is based on a different revocation list");
   }
   statement::RootKeys keys;
   QUORATE_TRY(const std::vector<statement::TrustRoot> named, bundle_roots());

@@ -38,9 +38,14 @@ bool is_worth_keeping(const RootLists& stored, const RevocationContents& list,
 Status check_capacity_for(const RootLists& stored, const RevocationContents& list) {
   constexpr std::size_t most_kept = 256 + ended_lists_retained;
   if (list.number == stored.number() && stored.newest.size() >= lists_of_one_number_limit)
-    return fail(Code::list_full, "number: too many lists have the same number");
+    return fail(Code::list_full, "number: this node already holds " +
+                                     std::to_string(lists_of_one_number_limit) +
+                                     " revocation lists of number " + std::to_string(list.number) +
+                                     ", which is the limit; `quorate revoke --renew` merges them");
   if (list.number < stored.number() && stored.kept.size() >= most_kept)
-    return fail(Code::list_full, "number: too many older lists that no newer one covers");
+    return fail(Code::list_full, "number: this node already keeps " + std::to_string(most_kept) +
+                                     " older revocation lists with entries that newer ones lack, "
+                                     "which is the limit; `quorate revoke --renew` merges them");
   return Done{};
 }
 
@@ -48,10 +53,14 @@ Status check_list_name(Rows rows, const KnownRoots& roots, const RootId& root_id
                        const std::string& called) {
   QUORATE_TRY(const std::optional<BundleRow> bundle, rows.newest_bundle());
   if (bundle && bundle->list_root == root_id && !roots.contains(root_id) && bundle->list != called)
-    return fail(Code::field_not_allowed, "list: the bundle's list is called " + bundle->list);
+    return fail(Code::field_not_allowed,
+                "list: the revocation list has the wrong name; the trust bundle's list is called " +
+                    bundle->list);
   QUORATE_TRY(const std::optional<std::string> name, rows.list_name(root_id));
   if (name && *name != called)
-    return fail(Code::field_not_allowed, "list: this root's list is called " + *name);
+    return fail(
+        Code::field_not_allowed,
+        "list: the revocation list has the wrong name; this root's list is called " + *name);
   return Done{};
 }
 
@@ -61,7 +70,8 @@ Result<statement::Author> author_of(const Summary& known, const Envelope& envelo
   if (!author) {
     if (statement::find_author(known.forgotten_roots, envelope.payload, envelope.signatures))
       return fail(Code::unknown_root,
-                  "this node's operator has told it to forget this root's lists");
+                  "this node's operator has told it to forget this root's lists (`quorate-node "
+                  "list forget`); revoke under another root");
     if (known.trusted_list_roots.empty())
       return fail(Code::unknown_root,
                   "this node does not trust any revocation root; its operator can add one with "
@@ -87,7 +97,9 @@ Status check_follows_newest(const RootLists& own, const RevocationContents& prop
                             std::uint64_t now_s) {
   const std::uint64_t stored_number = own.number();
   if (proposed.number != stored_number + 1) {
-    return wrong_list("number: this node holds list " + std::to_string(stored_number) +
+    return wrong_list("number: the new revocation list has number " +
+                      std::to_string(proposed.number) + ", but this node holds list " +
+                      std::to_string(stored_number) +
                       (proposed.number > stored_number
                            ? "; publish the lists in between first"
                            : "; the next one is " + std::to_string(stored_number + 1)));
@@ -96,7 +108,10 @@ Status check_follows_newest(const RootLists& own, const RevocationContents& prop
     const bool is_ahead =
         before.contents.issued > now_s + statement::ahead_s && !QUORATE_PLANTED(clock_blocks_lists);
     if (proposed.issued < before.contents.issued && !is_ahead)
-      return wrong_list("issued: before that of list " + std::to_string(stored_number));
+      return wrong_list("issued: the new revocation list is dated " +
+                        statement::utc(proposed.issued) + ", before list " +
+                        std::to_string(stored_number) + " (" +
+                        statement::utc(before.contents.issued) + "); check the requester's clock");
   }
   return Done{};
 }
@@ -110,9 +125,11 @@ Status check_nothing_is_lost(const Entries& stored, const Entries& proposed, std
   if (const auto batch = batch_in(entry)) return statement::missing_batch(batch->hash);
   const std::string until = std::to_string(entry.until);
   if (proposed.find(entry.type, entry.value).until == 0)
-    return wrong_list("entries: " + entry_text(entry) + " is missing; it stays until " + until);
-  return wrong_list("entries: until of " + entry_text(entry) + " was " + until +
-                    ", and can't become earlier");
+    return wrong_list(
+        "entries: " + entry_text(entry) +
+        " is missing from the new revocation list; it must stay listed until Unix time " + until);
+  return wrong_list("entries: until of " + entry_text(entry) + " is Unix time " + until +
+                    " at this node, and a new revocation list can't end a revocation earlier");
 }
 
 // The bytes of the payload count here, so the name of a batch is an entry and its certificates are
@@ -136,12 +153,12 @@ Status check_capacity(const RootLists& own, const RevocationContents& proposed, 
         is_certificate ? limits.bytes_with_certificates : limits.bytes_with_others;
     if (bytes <= capacity) continue;
     return fail(Code::list_full, "the revocation list would have " + std::to_string(bytes) +
-                                     " bytes, and has room for " + entry_text(entry) +
-                                     " only up to " + std::to_string(capacity));
+                                     " bytes, but the limit for a list that adds " +
+                                     entry_text(entry) + " is " + std::to_string(capacity));
   }
   if (added <= limits.added_bytes) return Done{};
-  return wrong_list("entries: those new to this node take " + std::to_string(added) +
-                    " bytes, and " + std::to_string(limits.added_bytes) +
+  return wrong_list("entries: the revocation list's entries that are new to this node take " +
+                    std::to_string(added) + " bytes, and " + std::to_string(limits.added_bytes) +
                     " is the limit for one list: add them in several lists, one after the other");
 }
 
@@ -156,7 +173,7 @@ Status check_counts(const Entries& proposed, const std::vector<RevocationEntry>&
   for (const auto& [root_id, of_root] : proposed.certificates()) of_all_roots += of_root.size();
   const std::size_t max_total = roots_that_fit * limits.certificates_of_a_root;
   if (!growing.empty() && of_all_roots > max_total) {
-    return fail(Code::list_full, "a list and its batches may have at most " +
+    return fail(Code::list_full, "a revocation list and its batches may have at most " +
                                      std::to_string(max_total) + " certificates");
   }
   for (const RootId& root_id : growing) {
@@ -200,7 +217,8 @@ Result<statement::Batches> batches_of(const ListIndex& index, const OfferedBatch
     }
     const RevocationEntry right = entry_of(*batch, name->hash);
     if (right.value != entry.value || right.until != entry.until)
-      return wrong_list("entries: " + entry.value + " does not match its batch's root or expiry");
+      return wrong_list("entries: " + entry.value +
+                        " on the revocation list does not match its batch's root or expiry");
     batches.emplace(name->hash, std::move(batch));
   }
   return batches;
@@ -221,11 +239,14 @@ Status check_clock_mark(const ListIndex& index, std::uint64_t now_s,
   if (ahead <= now_s + statement::ahead_s) {
     if (!is_new) return Done{};
     return wrong_list(
-        "entries: X509:CLOCK is new, but this node holds no list that is dated in the future");
+        "entries: the revocation list adds the marker X509:CLOCK, which is allowed only while this "
+        "node holds a list that is dated in the future");
   }
   if (is_new ? until == ahead + 1 : until > ahead) return Done{};
-  return wrong_list("entries: this node holds a list that was issued at " + std::to_string(ahead) +
-                    ", ahead of its clock, so the next needs X509:CLOCK until a second later");
+  return wrong_list("entries: this node holds a revocation list issued at Unix time " +
+                    std::to_string(ahead) +
+                    ", ahead of its clock, so the next list needs an X509:CLOCK entry that ends "
+                    "one second after that");
 }
 
 }  // namespace
@@ -249,8 +270,10 @@ Result<Taken> TrustStore::take_list(const Envelope& envelope, const HandedBatche
   QUORATE_TRY(const std::uint64_t freed, rows.freed_up_to(author.root_id));
   if (list.number <= freed) {
     if (handed != nullptr) return result;
-    return fail(Code::list_full, "this node's operator has dropped the other lists up to number " +
-                                     std::to_string(freed));
+    return fail(Code::list_full,
+                "this node accepts no more revocation lists of this root up to number " +
+                    std::to_string(freed) +
+                    ": its operator dropped them with `quorate-node list free`");
   }
   // What a hand-over brings is in force at the giver, and must not be lost.
   if (handed == nullptr) QUORATE_CHECK(check_capacity_for(stored, list));
@@ -284,8 +307,9 @@ Result<Taken> TrustStore::take_list(const Envelope& envelope, const HandedBatche
   QUORATE_CHECK(index_->put_list(rows, row, std::move(list), now_s_));
   // Only its batches made it look new. That cost a pass over all entries, so it counts as refused.
   if (handed == nullptr && !index_->of(author.root_id).has(document))
-    return fail(Code::field_not_allowed,
-                "number: newer lists already have all entries of this one");
+    return fail(
+        Code::field_not_allowed,
+        "number: this revocation list is obsolete: newer lists already have all of its entries");
   for (const auto& [hash, bytes] : incoming) {
     offered_.erase(hash);
     // An older release may have taken a list of another root that names it.
@@ -324,7 +348,9 @@ Status TrustStore::trust_list_root(const ssh::PublicKey& list_root) {
     return fail(Code::key_not_allowed, "a revocation root must have an Ed25519 or RSA key");
   QUORATE_TRY(const Summary* const known, summary());
   if (known->forgotten_roots.contains(*root_id))
-    return fail(Code::field_not_allowed, "this node has forgotten that root's lists for good");
+    return fail(Code::field_not_allowed,
+                "this node has forgotten that root's revocation lists for good (`quorate-node list "
+                "forget`); use another revocation root");
   // Also one that is trusted already gets its row: `bundle free` may drop the bundle that names it.
   if (!known->trusted_list_roots.contains(*root_id) &&
       known->trusted_list_roots.size() >= max_trusted_roots)
@@ -371,9 +397,13 @@ Result<std::vector<RevocationEntry>> TrustStore::check_list(const Statement& sta
   Rows rows(*database_);
   QUORATE_TRY(const Summary* const known, summary());
   if (known->forgotten_roots.contains(statement.root_id))
-    return wrong_list("this node's operator has told it to forget the lists of this root");
+    return wrong_list(
+        "this node's operator has told it to forget the lists of this root (`quorate-node list "
+        "forget`); revoke under another root");
   QUORATE_TRY(const std::optional<std::string> name, rows.list_name(statement.root_id));
-  if (name && *name != list.list) return wrong_list("list: this root's list is called " + *name);
+  if (name && *name != list.list)
+    return wrong_list("list: the revocation list has the wrong name; this root's list is called " +
+                      *name);
   const RootLists& own = index_->of(statement.root_id);
   if (own.has(statement::list_document(payload))) return std::vector<RevocationEntry>();
   QUORATE_CHECK(check_follows_newest(own, list, now_s_));
