@@ -52,7 +52,7 @@ Result<acme::ValidationResult> validation_result_in(const encoding::Signed& answ
                                                     const NodeKey& node) {
   QUORATE_TRY(const ed25519::Point key, ed25519::Point::parse(node));
   QUORATE_TRY(acme::ValidationResult result,
-              acme::verify_validation_result(answer, key, validation.order, validation.place));
+              acme::verify_validation_result(answer, key, validation.order, validation.name_index));
   if (result.seen.method != validation.method)
     return fail(Code::malformed, "its validation result has the wrong challenge type");
   return result;
@@ -71,12 +71,12 @@ std::uint64_t Engine::begin_validation(const StoredOrder& order, std::size_t ind
   const AuthorizationRow& row = order.authorizations[index];
   const std::uint64_t number = ++last_number_;
   Validation validation{
-      row.order, row.place,      acme::method_of_number(row.method).value_or(acme::Method::http_01),
+      row.order, row.name_index, acme::method_of_number(row.method).value_or(acme::Method::http_01),
       root.name, root.threshold, order.row.subscriber};
-  const std::vector<OrderValidation> witnesses = order.witnesses();
+  const std::vector<OrderValidation> order_validations = order.complete_validations();
   for (const Member& member : root.members) {
-    for (const OrderValidation& source : witnesses) {
-      if (source.witness.node != member.key) continue;
+    for (const OrderValidation& source : order_validations) {
+      if (source.validation.node != member.key) continue;
       validation.validators.push_back({member.key, member.name, source.views});
       validation_queues_[member.key].add(validation.subscriber, number);
     }
@@ -101,14 +101,14 @@ void Engine::send_validations() {
     while (const std::optional<std::uint64_t> next = entry.second.take(now_.steady_ms, is_wanted)) {
       Validation& validation = validations_.at(*next);
       Validator& validator = *validator_at(validation, node);
-      validator.step = Step::asked;
+      validator.step = Step::in_flight;
       if (!validator.first_call_ms) validator.first_call_ms = now_.steady_ms;
       const NodeCallId call = expect_answer(
           {Subject::validation, *next, node, validation.subscriber}, validation_timeout_ms);
       // An order has up to 19 KiB, and so is read only now. One that is gone, the node refuses.
       Bytes order = store_.order(validation.order).value_or(OrderRow()).order;
       actions_.emplace_back(
-          RequestValidation{call, validation.root, node, std::move(order), validation.place,
+          RequestValidation{call, validation.root, node, std::move(order), validation.name_index,
                             static_cast<std::uint32_t>(validation.method), validation_timeout_ms});
     }
     has_waiting = has_waiting || entry.second.has_waiting();
@@ -116,30 +116,30 @@ void Engine::send_validations() {
   if (has_waiting) timers_.set({Subject::node_validations, 0}, now_.steady_ms + queue_poll_ms);
 }
 
-void Engine::on_validation(const CallOrigin& asker,
+void Engine::on_validation(const CallOrigin& call_origin,
                            const std::variant<encoding::Signed, NodeFailure>& answer) {
-  validation_queues_[asker.node].finish(asker.subscriber);
-  const auto found = validations_.find(asker.number);
+  validation_queues_[call_origin.node].finish(call_origin.subscriber);
+  const auto found = validations_.find(call_origin.number);
   Validator* validator =
-      found == validations_.end() ? nullptr : validator_at(found->second, asker.node);
-  if (validator == nullptr || validator->step != Step::asked) return;
+      found == validations_.end() ? nullptr : validator_at(found->second, call_origin.node);
+  if (validator == nullptr || validator->step != Step::in_flight) return;
   const Validation& validation = found->second;
   NodeFailure response{"", 0, "its validation result is invalid"};
   if (const auto* refusal = std::get_if<NodeFailure>(&answer)) {
     response = *refusal;
-  } else if (auto result =
-                 validation_result_in(std::get<encoding::Signed>(answer), validation, asker.node)) {
+  } else if (auto result = validation_result_in(std::get<encoding::Signed>(answer), validation,
+                                                call_origin.node)) {
     validator->step = Step::saw;
     validator->result = *std::move(result);
-    return advance_validation(asker.number);
+    return advance_validation(call_origin.number);
   }
   const std::optional<std::uint64_t> pause_ms =
       pause_after(*validator, response.code, validation.method, now_.steady_ms);
   validator->step = pause_ms ? Step::resting : Step::gave_up;
   validator->again_ms = now_.steady_ms + pause_ms.value_or(0);
   response.node = validator->name;
-  validator->said = std::move(response);
-  advance_validation(asker.number);
+  validator->last_failure = std::move(response);
+  advance_validation(call_origin.number);
 }
 
 void Engine::advance_validation(std::uint64_t number) {
@@ -184,7 +184,7 @@ void Engine::accept_name(std::uint64_t number) {
   for (const Validator& validator : validation.validators) {
     if (validator.step == Step::saw) results.emplace(validator.node, validator.result);
   }
-  store_.put(AuthorizationRow{validation.order, validation.place,
+  store_.put(AuthorizationRow{validation.order, validation.name_index,
                               static_cast<std::uint8_t>(validation.method), State::valid,
                               now_.unix_s, "", encode_results(results)});
   count_differing_views(validation);
@@ -194,8 +194,8 @@ void Engine::accept_name(std::uint64_t number) {
     if (other->second == number) continue;
     for (Validator& validator : validations_.at(other->second).validators) {
       if (results.contains(validator.node) || validator.step == Step::gave_up) continue;
-      if (validator.step == Step::saw || !validator.said) {
-        validator.said =
+      if (validator.step == Step::saw || !validator.last_failure) {
+        validator.last_failure =
             NodeFailure{validator.name, 0, "did not validate another name in this order"};
       }
       validator.step = Step::gave_up;
@@ -212,19 +212,19 @@ void Engine::reject_name(std::uint64_t number) {
   for (const Validator& validator : validation.validators) {
     if (validator.step == Step::saw) {
       saw.push_back(validator.name);
-    } else if (validator.said) {
-      responses.push_back(*validator.said);
+    } else if (validator.last_failure) {
+      responses.push_back(*validator.last_failure);
     }
   }
   Problem problem = problem_of(responses, Phase::before_finalize, saw, "saw it");
   Json subproblem = document(problem);
-  store_.put(AuthorizationRow{validation.order, validation.place,
+  store_.put(AuthorizationRow{validation.order, validation.name_index,
                               static_cast<std::uint8_t>(validation.method), State::invalid, 0,
                               subproblem.dump()});
   count_differing_views(validation);
   std::optional<StoredOrder> order = load_order(store_, validation.order);
   if (order && order->row.state == State::pending) {
-    const x509::Name& name = order->order.terms.names[validation.place];
+    const x509::Name& name = order->order.terms.names[validation.name_index];
     subproblem["identifier"] = identifier_of(name);
     problem.detail = x509::text(name) + ": " + problem.detail;
     problem.more["subproblems"] = Json::array({subproblem});
@@ -240,8 +240,8 @@ void Engine::count_differing_views(const Validation& validation) {
   }
   if (saw.empty()) return;
   for (const Validator& validator : validation.validators) {
-    if (validator.step == Step::saw || !validator.said) continue;
-    const std::uint32_t code = validator.said->code;
+    if (validator.step == Step::saw || !validator.last_failure) continue;
+    const std::uint32_t code = validator.last_failure->code;
     if (code != number(Code::caa_forbids) && code != number(Code::proof_absent)) continue;
     Differences& differences =
         differing_views_[{validator.name, std::string(acme::name(validation.method))}];
@@ -249,10 +249,10 @@ void Engine::count_differing_views(const Validation& validation) {
     const std::optional<StoredOrder> order = load_order(store_, validation.order);
     if (!order) continue;
     log(Log::Level::warning,
-        "views differ for " + x509::text(order->order.terms.names[validation.place]) +
+        "views differ for " + x509::text(order->order.terms.names[validation.name_index]) +
             ", in order " + acme::id_text(validation.order) + " of account " +
             acme::thumb(order->row.account) + " from " + validation.subscriber + ": " +
-            joined(saw) + ": saw it; " + validator.name + ": " + validator.said->reason);
+            joined(saw) + ": saw it; " + validator.name + ": " + validator.last_failure->reason);
   }
 }
 
@@ -261,7 +261,7 @@ void Engine::answer_waiting_call(Validation& validation) {
   if (!http_call) return;
   const std::optional<StoredOrder> order = load_order(store_, validation.order);
   if (!order) return respond(*http_call, not_found("order"));
-  respond(*http_call, documents().challenge(*order, validation.place, validation.method));
+  respond(*http_call, documents().challenge(*order, validation.name_index, validation.method));
 }
 
 void Engine::end_validation(std::uint64_t number) {
@@ -269,7 +269,7 @@ void Engine::end_validation(std::uint64_t number) {
   Validation& validation = ended.mapped();
   answer_waiting_call(validation);
   timers_.cancel({Subject::validation, number});
-  validation_numbers_.erase({validation.order, validation.place});
+  validation_numbers_.erase({validation.order, validation.name_index});
   if (--validations_by_subscriber_[validation.subscriber] == 0) {
     validations_by_subscriber_.erase(validation.subscriber);
   }

@@ -47,7 +47,7 @@ Result<Source> read_source(Section& section, const Config& config) {
   Source source;
   QUORATE_TRY(source.root, section.text("root", encoding::is_name, encoding::name_rule));
   if (config.root(source.root) == nullptr) {
-    settings::Words names;
+    settings::NameList names;
     for (const RootSettings& root : config.roots) names.emplace_back(root.name);
     return section.expected_keyword("root", source.root, names);
   }

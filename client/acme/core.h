@@ -113,7 +113,7 @@ struct Silent {
   NodeCallId call;
   std::string why;
 };
-struct SignatureMade {
+struct SignatureCreated {
   NodeCallId call;
   Bytes signature;  // signing::Finished::signature
 };
@@ -136,8 +136,8 @@ struct ListsFetched {
 };
 struct Tick {};  // the time of WakeAt has come
 
-using Event = std::variant<Requested, RootKnown, Stamped, Validated, Refused, Silent, SignatureMade,
-                           SigningFailed, ListsFetched, Tick>;
+using Event = std::variant<Requested, RootKnown, Stamped, Validated, Refused, Silent,
+                           SignatureCreated, SigningFailed, ListsFetched, Tick>;
 
 // Actions.
 
@@ -159,7 +159,7 @@ struct RequestValidation {
   std::string root;
   NodeKey node;
   Bytes order;
-  std::uint32_t place;
+  std::uint32_t name_index;
   std::uint32_t method;
   std::uint64_t timeout_ms;
 };
@@ -168,7 +168,7 @@ inline constexpr std::size_t validations_per_node = 32;
 struct RequestSignature {
   NodeCallId call;
   std::string root;
-  std::vector<NodeKey> witnesses;
+  std::vector<NodeKey> validators;
   Bytes request;  // statement::encode()
   statement::RequestId request_id;
   Bytes to_be_signed;

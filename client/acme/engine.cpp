@@ -85,7 +85,8 @@ void Engine::start_over(const Error& error) {
 void Engine::wake(TimerKey key) {
   switch (key.first) {
     case Subject::call:
-      if (const auto asker = take_call_origin(key.second)) on_no(*asker, {"", 0, "no answer"});
+      if (const auto call_origin = take_call_origin(key.second))
+        on_no(*call_origin, {"", 0, "no answer"});
       return;
     case Subject::opening: return advance_opening(key.second);
     case Subject::validation: return advance_validation(key.second);
@@ -119,10 +120,11 @@ void Engine::resume() {
   store_.add_url(config_.url);
   std::optional<StoredOrder> order;
   for (const AuthorizationRow& row : store_.processing_authorizations()) {
-    if (validation_numbers_.contains({row.order, row.place})) continue;
+    if (validation_numbers_.contains({row.order, row.name_index})) continue;
     if (!order || order->row.id != row.order) order = load_order(store_, row.order);
-    if (!order || row.place >= order->authorizations.size()) continue;
-    if (const auto root = root_of(order->order.terms)) begin_validation(*order, row.place, **root);
+    if (!order || row.name_index >= order->authorizations.size()) continue;
+    if (const auto root = root_of(order->order.terms))
+      begin_validation(*order, row.name_index, **root);
   }
   for (const Id& id : store_.processing_orders()) {
     if (being_signed_.contains(id)) continue;
@@ -167,47 +169,51 @@ void Engine::on(RootKnown& event) {
 }
 
 void Engine::on(Stamped& event) {
-  const std::optional<CallOrigin> asker = take_call_origin(event.call);
-  if (!asker) return;
-  if (asker->subject != Subject::opening) return on_no(*asker, {"", 0, "unexpected response"});
-  on_stamp(*asker, event);
+  const std::optional<CallOrigin> call_origin = take_call_origin(event.call);
+  if (!call_origin) return;
+  if (call_origin->subject != Subject::opening)
+    return on_no(*call_origin, {"", 0, "unexpected response"});
+  on_stamp(*call_origin, event);
 }
 
 void Engine::on(Validated& event) {
-  const std::optional<CallOrigin> asker = take_call_origin(event.call);
-  if (!asker) return;
-  if (asker->subject != Subject::validation) return on_no(*asker, {"", 0, "unexpected response"});
-  on_validation(*asker, std::move(event.result));
+  const std::optional<CallOrigin> call_origin = take_call_origin(event.call);
+  if (!call_origin) return;
+  if (call_origin->subject != Subject::validation)
+    return on_no(*call_origin, {"", 0, "unexpected response"});
+  on_validation(*call_origin, std::move(event.result));
 }
 
 void Engine::on(Refused& event) {
-  const std::optional<CallOrigin> asker = take_call_origin(event.call);
-  if (asker) on_no(*asker, {"", event.code, shown_detail(event.reason), event.wait_s});
+  const std::optional<CallOrigin> call_origin = take_call_origin(event.call);
+  if (call_origin) on_no(*call_origin, {"", event.code, shown_detail(event.reason), event.wait_s});
 }
 
 void Engine::on(Silent& event) {
-  const std::optional<CallOrigin> asker = take_call_origin(event.call);
+  const std::optional<CallOrigin> call_origin = take_call_origin(event.call);
   // Why is the operator's business: it may name the node's address.
-  if (asker) on_no(*asker, {"", 0, "no answer"});
+  if (call_origin) on_no(*call_origin, {"", 0, "no answer"});
 }
 
-void Engine::on(SignatureMade& event) {
-  const std::optional<CallOrigin> asker = take_call_origin(event.call);
-  if (!asker) return;
-  if (asker->subject != Subject::issuance) return on_no(*asker, {"", 0, "unexpected response"});
-  on_signature(asker->number, event.signature);
+void Engine::on(SignatureCreated& event) {
+  const std::optional<CallOrigin> call_origin = take_call_origin(event.call);
+  if (!call_origin) return;
+  if (call_origin->subject != Subject::issuance)
+    return on_no(*call_origin, {"", 0, "unexpected response"});
+  on_signature(call_origin->number, event.signature);
 }
 
 void Engine::on(SigningFailed& event) {
-  const std::optional<CallOrigin> asker = take_call_origin(event.call);
-  if (!asker) return;
-  if (asker->subject != Subject::issuance) return on_no(*asker, {"", 0, "unexpected response"});
+  const std::optional<CallOrigin> call_origin = take_call_origin(event.call);
+  if (!call_origin) return;
+  if (call_origin->subject != Subject::issuance)
+    return on_no(*call_origin, {"", 0, "unexpected response"});
   for (NodeFailure& response : event.nodes) {
     if (response.code != 0) continue;
     log(Log::Level::warning,
         "no signature: " + response.node + ": " + std::exchange(response.reason, {}));
   }
-  on_no_signature(asker->number, std::move(event.nodes));
+  on_no_signature(call_origin->number, std::move(event.nodes));
 }
 
 void Engine::on(ListsFetched& event) {
@@ -219,9 +225,9 @@ void Engine::on(ListsFetched& event) {
 
 void Engine::on(Tick& /*event*/) { wake_ms_.reset(); }
 
-NodeCallId Engine::expect_answer(CallOrigin asker, std::uint64_t timeout_ms) {
+NodeCallId Engine::expect_answer(CallOrigin call_origin, std::uint64_t timeout_ms) {
   const NodeCallId call = ++last_number_;
-  call_origins_.emplace(call, std::move(asker));
+  call_origins_.emplace(call, std::move(call_origin));
   timers_.set({Subject::call, call}, now_.steady_ms + timeout_ms + call_slack_ms);
   return call;
 }
@@ -233,17 +239,18 @@ std::optional<CallOrigin> Engine::take_call_origin(NodeCallId call) {
   return std::move(found.mapped());
 }
 
-void Engine::on_no(const CallOrigin& asker, NodeFailure response) {
-  if (asker.subject == Subject::validation) return on_validation(asker, std::move(response));
-  if (asker.subject == Subject::issuance) return on_no_signature(asker.number, {});
-  const auto opening = openings_.find(asker.number);
+void Engine::on_no(const CallOrigin& call_origin, NodeFailure response) {
+  if (call_origin.subject == Subject::validation)
+    return on_validation(call_origin, std::move(response));
+  if (call_origin.subject == Subject::issuance) return on_no_signature(call_origin.number, {});
+  const auto opening = openings_.find(call_origin.number);
   if (opening == openings_.end()) return;
   for (Stamper& stamper : opening->second.stampers) {
-    if (stamper.member.key != asker.node) continue;
+    if (stamper.member.key != call_origin.node) continue;
     response.node = stamper.member.name;
-    stamper.said = response;
+    stamper.last_failure = response;
   }
-  advance_opening(asker.number);
+  advance_opening(call_origin.number);
 }
 
 void Engine::respond(HttpCallId http_call, const OrProblem<http::Answer>& answer) {

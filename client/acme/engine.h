@@ -74,7 +74,7 @@ struct Stamper {
   std::optional<ed25519::Signature> stamp = {};
   acme::Methods methods = 0;
   std::uint8_t views = 0;
-  std::optional<NodeFailure> said = {};
+  std::optional<NodeFailure> last_failure = {};
 };
 
 // A new order, while the nodes of one root after the other are asked to stamp it.
@@ -94,7 +94,7 @@ struct Opening {
 
 // One witness's part in a validation.
 struct Validator {
-  enum class Step { queued, asked, resting, saw, gave_up };
+  enum class Step { queued, in_flight, resting, saw, gave_up };
 
   NodeKey node;
   std::string name;
@@ -103,14 +103,14 @@ struct Validator {
   std::optional<std::uint64_t> first_call_ms = {};
   std::uint64_t again_ms = 0;  // while it rests
   std::size_t misses = 0;      // how often it looked and found no proof
-  std::optional<NodeFailure> said = {};
+  std::optional<NodeFailure> last_failure = {};
   acme::ValidationResult result = {};
 };
 
 // A challenge that was answered.
 struct Validation {
   Id order;
-  std::uint8_t place;
+  std::uint8_t name_index;
   acme::Method method;
   std::string root;
   std::size_t threshold;
@@ -133,7 +133,7 @@ struct Issuance {
   std::uint64_t answer_ms = 0;
   std::uint64_t deadline_ms = 0;
   std::optional<std::uint64_t> next_call_ms = {};  // none while an ask is out
-  std::vector<NodeFailure> said = {};
+  std::vector<NodeFailure> node_failures = {};
   Failures failures = {};
 };
 
@@ -180,7 +180,7 @@ class Engine {
   void on(Validated& event);
   void on(Refused& event);
   void on(Silent& event);
-  void on(SignatureMade& event);
+  void on(SignatureCreated& event);
   void on(SigningFailed& event);
   void on(ListsFetched& event);
   void on(Tick& event);
@@ -188,9 +188,9 @@ class Engine {
   void each_minute();
   void resume();
   void start_over(const Error& error);
-  NodeCallId expect_answer(CallOrigin asker, std::uint64_t timeout_ms);
+  NodeCallId expect_answer(CallOrigin call_origin, std::uint64_t timeout_ms);
   std::optional<CallOrigin> take_call_origin(NodeCallId call);
-  void on_no(const CallOrigin& asker, NodeFailure response);
+  void on_no(const CallOrigin& call_origin, NodeFailure response);
   void respond(HttpCallId http_call, const OrProblem<http::Answer>& answer);
   void log(Log::Level level, std::string_view text);
   // The root of these terms, if it is known and can be asked.
@@ -224,7 +224,7 @@ class Engine {
   // new_order.cpp
   Reply new_order(const Post& post, const Profile& usual);
   void try_next_root(std::uint64_t number);
-  void on_stamp(const CallOrigin& asker, const Stamped& stamped);
+  void on_stamp(const CallOrigin& call_origin, const Stamped& stamped);
   void advance_opening(std::uint64_t number);
   void leave_root(std::uint64_t number);
   OrProblem<http::Answer> open_order(Opening& opening);
@@ -240,7 +240,7 @@ class Engine {
   // challenges.cpp
   std::uint64_t begin_validation(const StoredOrder& order, std::size_t index, const Root& root);
   void send_validations();
-  void on_validation(const CallOrigin& asker,
+  void on_validation(const CallOrigin& call_origin,
                      const std::variant<encoding::Signed, NodeFailure>& answer);
   void advance_validation(std::uint64_t number);
   void accept_name(std::uint64_t number);

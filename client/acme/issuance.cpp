@@ -24,11 +24,12 @@ std::vector<acme::NodeValidation> chosen_validations(const StoredOrder& order, c
                                                      const Failures& failures) {
   std::map<NodeKey, const Member*> members;
   for (const Member& member : root.members) members[member.key] = &member;
-  std::vector<OrderValidation> all = order.witnesses();
-  std::erase_if(
-      all, [&](const OrderValidation& source) { return !members.contains(source.witness.node); });
+  std::vector<OrderValidation> all = order.complete_validations();
+  std::erase_if(all, [&](const OrderValidation& source) {
+    return !members.contains(source.validation.node);
+  });
   const auto rank = [&](const OrderValidation& source) {
-    const Member& member = *members.at(source.witness.node);
+    const Member& member = *members.at(source.validation.node);
     const auto failed = failures.find(member.name);
     return std::tuple(failed == failures.end() ? std::size_t{0} : failed->second, source.views,
                       !member.answers);
@@ -39,7 +40,7 @@ std::vector<acme::NodeValidation> chosen_validations(const StoredOrder& order, c
   std::vector<acme::NodeValidation> chosen;
   for (OrderValidation& source : all) {
     if (chosen.size() == acme::results_limit / order.authorizations.size()) break;
-    chosen.push_back(std::move(source.witness));
+    chosen.push_back(std::move(source.validation));
   }
   return chosen;
 }
@@ -106,17 +107,17 @@ OrProblem<Issuance> Engine::prepare_issuance(const StoredOrder& order, const std
   Result<Bytes> to_be_signed = statement::certificate_to_be_signed(*statement, root->issuer);
   if (!to_be_signed) return bad_csr(to_be_signed.error().message);
   acme::Evidence evidence{order.order, jwk, jws, chosen_validations(order, *root, failures)};
-  std::vector<NodeKey> witnesses;
-  for (const acme::NodeValidation& validation : evidence.witnesses)
-    witnesses.push_back(validation.node);
-  if (witnesses.size() < root->threshold) {
+  std::vector<NodeKey> validators;
+  for (const acme::NodeValidation& validation : evidence.validations)
+    validators.push_back(validation.node);
+  if (validators.size() < root->threshold) {
     return unauthorized(
         "too few of the nodes that validated the names are still members; order again");
   }
   const Result<statement::Request> request = acme::request_for(*statement, std::move(evidence));
   if (!request) return bad_csr(request.error().message);
   const statement::RequestId id = statement::request_id(request->statement);
-  return Issuance{{0, root->name, std::move(witnesses), statement::encode(*request), id,
+  return Issuance{{0, root->name, std::move(validators), statement::encode(*request), id,
                    *std::move(to_be_signed), 0},
                   root->issuer.key,
                   certificate_to_be(order, *root, id)};
@@ -148,7 +149,7 @@ void Engine::advance_issuance(std::uint64_t number) {
   Issuance& issuance = found->second;
   const std::uint64_t now_ms = now_.steady_ms;
   if (now_ms + (issuance.next_call_ms ? report_time_ms : 0) >= issuance.deadline_ms) {
-    return fail_issuance(number, problem_of(issuance.said, Phase::finalize));
+    return fail_issuance(number, problem_of(issuance.node_failures, Phase::finalize));
   }
   if (issuance.next_call_ms && now_ms >= *issuance.next_call_ms) {
     issuance.next_call_ms.reset();
@@ -199,12 +200,13 @@ bool Engine::replace_validations(Issuance& issuance, const std::vector<NodeFailu
   const std::size_t known = issuance.failures.size();
   for (const NodeFailure& response : failed) ++issuance.failures[response.node];
   const std::optional<StoredOrder> order = load_order(store_, issuance.certificate.order);
-  if (!order || order->witnesses().size() <= issuance.call.witnesses.size()) return false;
+  if (!order || order->complete_validations().size() <= issuance.call.validators.size())
+    return false;
   OrProblem<Issuance> other =
       prepare_issuance(*order, order->row.jwk, order->row.jws, issuance.failures);
-  if (!other || std::ranges::is_permutation(other->call.witnesses, issuance.call.witnesses))
+  if (!other || std::ranges::is_permutation(other->call.validators, issuance.call.validators))
     return false;
-  issuance.call.witnesses = std::move(other->call.witnesses);
+  issuance.call.validators = std::move(other->call.validators);
   issuance.call.request = std::move(other->call.request);
   return issuance.failures.size() > known;
 }
@@ -214,8 +216,8 @@ void Engine::on_no_signature(std::uint64_t number, std::vector<NodeFailure> node
   if (found == issuances_.end()) return;
   Issuance& issuance = found->second;
   const bool has_others = replace_validations(issuance, nodes);
-  if (!nodes.empty()) issuance.said = std::move(nodes);
-  const Problem problem = problem_of(issuance.said, Phase::finalize);
+  if (!nodes.empty()) issuance.node_failures = std::move(nodes);
+  const Problem problem = problem_of(issuance.node_failures, Phase::finalize);
   if (problem.status != 503 && !has_others) return fail_issuance(number, problem);
   issuance.next_call_ms = now_.steady_ms + (has_others ? 0 : pause_between_signings_ms);
   advance_issuance(number);

@@ -102,10 +102,10 @@ std::vector<std::uint8_t> views_of_stamps(const Opening& opening, acme::Methods 
   return views;
 }
 
-std::size_t count_judgements(const Opening& opening) {
+std::size_t count_rejections(const Opening& opening) {
   return static_cast<std::size_t>(
       std::count_if(opening.stampers.begin(), opening.stampers.end(), [](const Stamper& stamper) {
-        return stamper.said && is_validation_refusal(stamper.said->code);
+        return stamper.last_failure && is_validation_refusal(stamper.last_failure->code);
       }));
 }
 
@@ -221,26 +221,26 @@ void Engine::try_next_root(std::uint64_t number) {
   end_opening(number, Refusal(problem_of(opening.earlier_failures, Phase::before_finalize)));
 }
 
-void Engine::on_stamp(const CallOrigin& asker, const Stamped& stamped) {
-  const auto found = openings_.find(asker.number);
+void Engine::on_stamp(const CallOrigin& call_origin, const Stamped& stamped) {
+  const auto found = openings_.find(call_origin.number);
   if (found == openings_.end()) return;
   Opening& opening = found->second;
-  const Result<ed25519::Point> node = ed25519::Point::parse(asker.node);
+  const Result<ed25519::Point> node = ed25519::Point::parse(call_origin.node);
   ed25519::Signature signature{};
   if (!node || stamped.stamp.size() != signature.size() ||
       !acme::is_stamp(*node, opening.terms, stamped.stamp)) {
-    return on_no(asker, {"", 0, "its signed acceptance of the order is invalid"});
+    return on_no(call_origin, {"", 0, "its signed acceptance of the order is invalid"});
   }
   std::copy(stamped.stamp.begin(), stamped.stamp.end(), signature.begin());
   for (Stamper& stamper : opening.stampers) {
-    if (stamper.member.key != asker.node) continue;
+    if (stamper.member.key != call_origin.node) continue;
     stamper.stamp = signature;
     stamper.methods = stamped.methods;
     // A node that claims to need fewer than a threshold must not stand before the others for that.
     const std::size_t views = std::max<std::size_t>(stamped.views, opening.threshold);
     stamper.views = static_cast<std::uint8_t>(std::min<std::size_t>(views, 255));
   }
-  advance_opening(asker.number);
+  advance_opening(call_origin.number);
 }
 
 void Engine::advance_opening(std::uint64_t number) {
@@ -249,14 +249,14 @@ void Engine::advance_opening(std::uint64_t number) {
   Opening& opening = found->second;
   const std::vector<std::uint8_t> views = views_of_stamps(opening);
   const bool has_enough = suffice(views, opening.threshold);
-  const auto awaited = static_cast<std::size_t>(
-      std::count_if(opening.stampers.begin(), opening.stampers.end(),
-                    [](const Stamper& stamper) { return !stamper.stamp && !stamper.said; }));
+  const auto awaited = static_cast<std::size_t>(std::count_if(
+      opening.stampers.begin(), opening.stampers.end(),
+      [](const Stamper& stamper) { return !stamper.stamp && !stamper.last_failure; }));
   // Where it is hopeless, what the rest say may still decide whether another root is asked.
-  const std::size_t judgement_count = count_judgements(opening);
+  const std::size_t rejection_count = count_rejections(opening);
   const bool is_lost =
       views.size() + awaited < opening.threshold &&
-      (judgement_count >= opening.threshold || judgement_count + awaited < opening.threshold);
+      (rejection_count >= opening.threshold || rejection_count + awaited < opening.threshold);
   if (!opening.is_settled && (has_enough || is_lost)) {
     opening.is_settled = true;
     opening.deadline_ms = now_.steady_ms + last_stamps_wait_ms;
@@ -276,12 +276,12 @@ void Engine::advance_opening(std::uint64_t number) {
 void Engine::leave_root(std::uint64_t number) {
   Opening opening = std::move(openings_.extract(number).mapped());
   timers_.cancel({Subject::opening, number});
-  const bool is_refused = count_judgements(opening) >= opening.threshold;
+  const bool is_refused = count_rejections(opening) >= opening.threshold;
   if (is_refused) opening.earlier_failures.clear();
   const bool names_root = !is_refused && opening.profile->from.size() > 1;
   for (const Stamper& stamper : opening.stampers) {
     if (stamper.stamp) continue;
-    NodeFailure response = stamper.said.value_or(NodeFailure{stamper.member.name, 0, ""});
+    NodeFailure response = stamper.last_failure.value_or(NodeFailure{stamper.member.name, 0, ""});
     if (names_root) response.node += " of " + opening.terms.root;
     opening.earlier_failures.push_back(std::move(response));
   }

@@ -13,8 +13,7 @@ constexpr std::size_t nonce_half = 16;  // time and random bytes; then as much o
 
 }  // namespace
 
-Nonces::Nonces(Entropy& entropy, std::size_t most_spent)
-    : entropy_(entropy), max_spent_(most_spent) {
+Nonces::Nonces(Entropy& entropy, std::size_t max_spent) : entropy_(entropy), max_spent_(max_spent) {
   entropy_.fill(key_.writable());
 }
 
@@ -37,9 +36,9 @@ bool Nonces::spend(ByteView nonce, std::uint64_t now_ms) {
   const ByteArray<32> mac = mac_of(nonce.first(nonce_half));
   if (sodium_memcmp(mac.data(), nonce.last(nonce_half).data(), nonce_half) != 0) return false;
   encoding::Reader in(nonce);
-  const std::uint64_t made_ms = in.u64("time").value_or(0);
+  const std::uint64_t created_ms = in.u64("time").value_or(0);
   const std::uint64_t random = in.u64("random").value_or(0);
-  if (made_ms + nonce_lifetime_ms <= now_ms || !spent_.emplace(made_ms, random).second)
+  if (created_ms + nonce_lifetime_ms <= now_ms || !spent_.emplace(created_ms, random).second)
     return false;
   while (spent_.begin()->first + nonce_lifetime_ms <= now_ms) spent_.erase(spent_.begin());
   if (spent_.size() >= max_spent_) {

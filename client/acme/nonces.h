@@ -14,8 +14,8 @@ namespace quorate::front_end {
 
 class Nonces {
  public:
-  // With `most_spent` of them the MAC gets a new key, which voids all that were given out.
-  explicit Nonces(Entropy& entropy, std::size_t most_spent = 1'000'000);
+  // With `max_spent` of them the MAC gets a new key, which voids all that were given out.
+  explicit Nonces(Entropy& entropy, std::size_t max_spent = 1'000'000);
 
   // In base64url.
   std::string make(std::uint64_t now_ms);

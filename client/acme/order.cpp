@@ -81,7 +81,7 @@ std::optional<StoredOrder> load_order(Store& store, const Id& id) {
     authorizations.push_back({id, static_cast<std::uint8_t>(index)});
   }
   for (AuthorizationRow& stored : store.authorizations(id)) {
-    const std::size_t index = stored.place;
+    const std::size_t index = stored.name_index;
     if (index < authorizations.size()) authorizations[index] = std::move(stored);
   }
   return StoredOrder{*std::move(row), *std::move(order), std::move(authorizations)};
@@ -97,7 +97,7 @@ ObjectStatus StoredOrder::status(std::uint64_t now_s) const {
   return is_ready ? ObjectStatus::ready : ObjectStatus::pending;
 }
 
-std::vector<OrderValidation> StoredOrder::witnesses() const {
+std::vector<OrderValidation> StoredOrder::complete_validations() const {
   std::vector<OrderValidation> found;
   for (std::size_t i = 0; i < order.stamps.size(); ++i) {
     found.push_back({{order.stamps[i].node, {}}, row.views[i]});
@@ -106,10 +106,11 @@ std::vector<OrderValidation> StoredOrder::witnesses() const {
     if (authorization.state != State::valid) continue;
     const ValidationResults seen =
         decode_results(authorization.results).value_or(ValidationResults());
-    std::erase_if(
-        found, [&](const OrderValidation& source) { return !seen.contains(source.witness.node); });
+    std::erase_if(found, [&](const OrderValidation& source) {
+      return !seen.contains(source.validation.node);
+    });
     for (OrderValidation& source : found)
-      source.witness.results.push_back(seen.at(source.witness.node));
+      source.validation.results.push_back(seen.at(source.validation.node));
   }
   return found;
 }

@@ -23,7 +23,8 @@ using ValidationResults = std::map<NodeKey, acme::ValidationResult>;
 Bytes encode_results(const ValidationResults& results);
 
 struct OrderValidation {
-  acme::NodeValidation witness;  // with its validation results of the names that are valid so far
+  acme::NodeValidation
+      validation;  // with its validation results of the names that are valid so far
   std::uint8_t views;
 };
 
@@ -35,7 +36,7 @@ struct StoredOrder {
   // `pending`, `ready`, `processing`, `valid`, `invalid`
   ObjectStatus status(std::uint64_t now_s) const;
   // The nodes that stamped it, and saw each name that is valid.
-  std::vector<OrderValidation> witnesses() const;
+  std::vector<OrderValidation> complete_validations() const;
   bool offers(std::size_t index, acme::Method method) const;
 };
 

@@ -47,7 +47,7 @@ std::string_view type_for(std::uint32_t response_code, Phase phase) {
   return is_validation_refusal(response_code) ? "unauthorized" : "serverInternal";
 }
 
-std::string words_of(const NodeFailure& response) {
+std::string failure_message(const NodeFailure& response) {
   if (!response.reason.empty()) return response.reason.substr(0, max_node_reason_length);
   if (response.code == 0) return "no answer";
   const std::optional<Code> code = code_of_number(response.code);
@@ -57,7 +57,7 @@ std::string words_of(const NodeFailure& response) {
 std::vector<std::string> format_groups(const std::vector<NodeFailure>& nodes) {
   std::vector<std::pair<std::string, std::string>> groups;  // what, and who
   for (const NodeFailure& response : nodes) {
-    const std::string message = words_of(response);
+    const std::string message = failure_message(response);
     const auto same = std::find_if(groups.begin(), groups.end(),
                                    [&](const auto& group) { return group.first == message; });
     if (same == groups.end()) {

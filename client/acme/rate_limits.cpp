@@ -53,8 +53,8 @@ Allowance::Allowance(settings::Rate rate, std::size_t max_entries)
 
 std::uint64_t Allowance::take(const std::string& subscriber, std::uint64_t now_ms,
                               std::uint64_t weight) {
-  const bool has_place = full_at_us_.size() < max_ || full_at_us_.contains(subscriber);
-  std::uint64_t& full_at_us = full_at_us_[has_place ? subscriber : std::string()];
+  const bool has_own_bucket = full_at_us_.size() < max_ || full_at_us_.contains(subscriber);
+  std::uint64_t& full_at_us = full_at_us_[has_own_bucket ? subscriber : std::string()];
   const std::uint64_t now_us = now_ms * 1000;
   const std::uint64_t cost_us = std::max(step_us_, std::min(weight * step_us_, period_us_));
   const std::uint64_t next_us = std::max(full_at_us, now_us) + cost_us;

@@ -14,7 +14,7 @@ namespace {
 
 // In one answer to the timer that renews lists.
 constexpr std::size_t max_handed_out = 200;
-constexpr std::size_t most_handed_out_bytes = std::size_t{1} << 20;
+constexpr std::size_t max_handed_out_bytes = std::size_t{1} << 20;
 // An answer beyond this counts against its address.
 constexpr std::size_t large_answer_bytes = std::size_t{16} * 1024;
 // The timer takes the first, so only those are looked for on a new list.
@@ -144,7 +144,7 @@ const std::string& Engine::requests_to_hand_out(const Id& root) {
     if (now_.unix_s >= row.valid_before_s) continue;
     std::string request = to_base64url(row.request);
     size += request.size() + 3;
-    if (size > most_handed_out_bytes) break;
+    if (size > max_handed_out_bytes) break;
     requests.push_back(std::move(request));
   }
   body = requests.dump();

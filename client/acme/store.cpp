@@ -150,7 +150,7 @@ OrderRow order_row(const sql::Query& row) {
 
 AuthorizationRow authorization_row(const sql::Query& row) {
   return {.order = id_at(row, 0),
-          .place = row.number<std::uint8_t>(2),
+          .name_index = row.number<std::uint8_t>(2),
           .method = row.number<std::uint8_t>(3),
           .state = row.number<State>(4),
           .validated_s = row.number(5),
@@ -347,7 +347,7 @@ void Store::put(const AuthorizationRow& authorization) {
   write(
       "INSERT OR REPLACE INTO authorizations"
       " SELECT number, ?2, ?3, ?4, ?5, ?6, ?7 FROM orders WHERE id = ?1",
-      authorization.order, authorization.place, authorization.method, authorization.state,
+      authorization.order, authorization.name_index, authorization.method, authorization.state,
       authorization.validated_s, authorization.problem, authorization.results);
 }
 

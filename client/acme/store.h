@@ -65,7 +65,7 @@ struct OrderRow {
 // An authorization has a row once its challenge was answered, or it was deactivated.
 struct AuthorizationRow {
   Id order{};
-  std::uint8_t place = 0;
+  std::uint8_t name_index = 0;
   std::uint8_t method = 0;  // 0: no challenge was answered
   State state = State::pending;
   std::uint64_t validated_s = 0;

@@ -36,9 +36,10 @@ Actions Agent::received(ConnectionId id, ByteView message, Time now) {
     connection.is_bound = connection.is_forwarded = true;
     return {Reply{id, failure()}};
   }
-  connection.asked = *std::move(decoded);
-  if (const auto* to_sign = std::get_if<Sign>(&connection.asked)) return sign(id, *to_sign, now);
-  if (const auto* bind = std::get_if<Bind>(&connection.asked)) {
+  connection.current_message = *std::move(decoded);
+  if (const auto* to_sign = std::get_if<Sign>(&connection.current_message))
+    return sign(id, *to_sign, now);
+  if (const auto* bind = std::get_if<Bind>(&connection.current_message)) {
     connection.is_bound = true;
     connection.is_forwarded |= bind->is_forwarded;
     connection.host_key = bind->host_key;
@@ -50,7 +51,7 @@ Actions Agent::received(ConnectionId id, ByteView message, Time now) {
 
 Actions Agent::answered(ConnectionId id, const std::optional<Bytes>& answer, Time now) {
   Connection& connection = connections_.at(id);
-  const Message& message = connection.asked;
+  const Message& message = connection.current_message;
   Bytes reply = answer.value_or(failure());
   if (std::holds_alternative<List>(message)) {
     connection.behind = decode_identities(reply).value_or(std::vector<Identity>());
@@ -197,14 +198,14 @@ Actions Agent::ended(JobId id, const JobEnd& end, Time now) {
     return out;
   }
   Connection& connection = connections_.at(id);
-  if (end.ending != Ending::done) return refuse(id, end.words);
+  if (end.ending != Ending::done) return refuse(id, end.message);
   if (connection.awaits == WaitingFor::request) {
     connection.awaits = WaitingFor::signature;
     connection.deadline_ms = now.monotonic_ms + settings_.wait_ms;
     return {Start{id, SendRequest{end.bytes}}};
   }
   connection.awaits = WaitingFor::nothing;
-  return {Log{end.words}, Reply{id, signature_answer(end.signature)}};
+  return {Log{end.message}, Reply{id, signature_answer(end.signature)}};
 }
 
 Actions Agent::tick(Time now) {
@@ -314,7 +315,7 @@ void Login::ended(const JobEnd& end, Time now, Actions& out) {
     return send(now, out);
   }
   if (end.ending == Ending::done) return take(end, now, out);
-  complain("no certificate from " + root_ + ": " + end.words, out);
+  complain("no certificate from " + root_ + ": " + end.message, out);
   if (stage_ == Stage::making) return give_up(now);
   is_silent_ = now.monotonic_ms >= since_ms_ + wait_ms_;
   if (end.ending == Ending::refused) return give_up(now);
@@ -336,7 +337,7 @@ void Login::take(const JobEnd& end, Time now, Actions& out) {
   certificate_ = std::move(blob);
   renew_s_ = end_s - left_s / 4;
   offered_until_s_ = end_s - std::min(login_takes_s, left_s / 8);
-  out.emplace_back(Log{end.words});
+  out.emplace_back(Log{end.message});
 }
 
 void Login::tick(Time now, Actions& out) {

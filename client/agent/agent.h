@@ -48,9 +48,9 @@ using Job = std::variant<MakeRequest, SendRequest>;
 enum class Ending : std::uint8_t { done, refused, unreachable, pending };
 struct JobEnd {
   Ending ending;
-  std::string words = {};  // for a person
-  Bytes bytes = {};        // the request; or what the root signed
-  Bytes signature = {};    // a blob
+  std::string message = {};  // for a person
+  Bytes bytes = {};          // the request; or what the root signed
+  Bytes signature = {};      // a blob
 };
 
 struct Reply {
@@ -70,12 +70,12 @@ struct Cancel {  // its end is not reported then
   JobId id;
 };
 struct Log {
-  std::string words;
+  std::string message;
 };
 // The protocol's refusal has no reason: that goes to the client's terminal.
 struct NotifyUser {
   ConnectionId connection;
-  std::string words;
+  std::string message;
 };
 using Action = std::variant<Reply, Forward, Start, Cancel, Log, NotifyUser>;
 using Actions = std::vector<Action>;
@@ -190,7 +190,7 @@ class Agent {
     Bytes host_key = {};
     bool is_bound = false;
     bool is_forwarded = false;  // for good, whatever the far side says later
-    Message asked = {};
+    Message current_message = {};
     std::vector<Identity> behind = {};
     Bytes offered = {};  // a certificate, which may have been renewed since
     WaitingFor awaits = WaitingFor::nothing;

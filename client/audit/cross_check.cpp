@@ -17,7 +17,7 @@ constexpr std::size_t max_repeats = 1000;
 
 struct Entry {
   Approved approved;
-  const LedgerSource* witness;
+  const LedgerSource* ledger_source;
 };
 
 bool is_for_the_same(const Approved& approved, const Approved& other) {
@@ -38,7 +38,7 @@ class CrossCheck {
   }
 
   Result<CrossReport> run(const Decisions& decisions) {
-    const containers::Capacity capacity = decisions.room().quarter();
+    const containers::Capacity capacity = decisions.spill_capacity().quarter();
     report_.findings = containers::Sorted<Finding>(capacity);
     report_.unsettled = containers::Sorted<Unsettled>(capacity);
     report_.refused = containers::Sorted<Disputed>(capacity);
@@ -57,30 +57,31 @@ class CrossCheck {
 
   // Those of one request come together, one ledger after the other.
   void take(const Decisions::LedgerDecision& decision) {
-    const auto witness = std::ranges::find(sources_, decision.ledger, &LedgerSource::ledger);
-    if (witness == sources_.end()) return;
+    const auto ledger_source = std::ranges::find(sources_, decision.ledger, &LedgerSource::ledger);
+    if (ledger_source == sources_.end()) return;
     if (decision.request_id != request_id_) end_request();
     request_id_ = decision.request_id;
     if (!decision.approved) {
-      declined_.insert(witness->node.identity);
+      declined_.insert(ledger_source->node.identity);
       return;
     }
-    repeats_ = !entries_.empty() && entries_.back().witness == &*witness ? repeats_ + 1 : 1;
+    repeats_ =
+        !entries_.empty() && entries_.back().ledger_source == &*ledger_source ? repeats_ + 1 : 1;
     const bool differs =
         !entries_.empty() && !is_for_the_same(entries_.front().approved, *decision.approved);
     // No number of repeats hides a second document.
     if (repeats_ > max_repeats && (has_two_documents_ || !differs)) return;
     has_two_documents_ |= differs;
-    entries_.push_back({*decision.approved, &*witness});
+    entries_.push_back({*decision.approved, &*ledger_source});
     entries_.back().approved.request_id = decision.request_id;
   }
 
   void end_request() {
     std::ranges::sort(entries_, [](const Entry& a, const Entry& b) {
-      return std::tie(a.witness->node.name, a.approved.index) <
-             std::tie(b.witness->node.name, b.approved.index);
+      return std::tie(a.ledger_source->node.name, a.approved.index) <
+             std::tie(b.ledger_source->node.name, b.approved.index);
     });
-    if (!entries_.empty()) judge(entries_);
+    if (!entries_.empty()) compare_entries(entries_);
     entries_.clear();
     declined_.clear();
     has_two_documents_ = false;
@@ -92,7 +93,7 @@ class CrossCheck {
     Finding finding{kind, {}, std::move(description), {}, {}};
     finding.subject = to_hex(entries.front().approved.request_id);
     for (const Entry& entry : entries) {
-      const std::string& name = entry.witness->node.name;
+      const std::string& name = entry.ledger_source->node.name;
       if (std::ranges::find(finding.nodes, name) == finding.nodes.end()) {
         finding.nodes.push_back(name);
       }
@@ -102,7 +103,7 @@ class CrossCheck {
   }
 
   // All that the ledgers say of one request.
-  void judge(const Entries& entries) {
+  void compare_entries(const Entries& entries) {
     const Approved& first = entries.front().approved;
     if (has_two_documents_) {
       find(Kind::two_documents,
@@ -124,7 +125,7 @@ class CrossCheck {
     std::uint64_t time_ms = 0;
     for (const Entry& entry : entries) {
       approvals.push_back(
-          {entry.witness->node.identity, entry.approved.epoch, entry.approved.not_after});
+          {entry.ledger_source->node.identity, entry.approved.epoch, entry.approved.not_after});
       time_ms = std::max(time_ms, entry.approved.time_ms);
     }
     const std::vector<EpochCount> counts = count_approvals(epochs, approvals);
@@ -142,7 +143,7 @@ class CrossCheck {
     const bool may_come = std::ranges::any_of(
         counts, [&](const auto& count) { return may_be_elsewhere(count, time_ms); });
     std::set<ed25519::Point> refusing = declined_;
-    for (const Entry& entry : entries) refusing.erase(entry.witness->node.identity);
+    for (const Entry& entry : entries) refusing.erase(entry.ledger_source->node.identity);
     const auto is_ruled_out = [&](const EpochCount& count) {
       const ceremony::MemberSet& member_set = count.record->members;
       return std::ranges::count_if(member_set.members, [&](const ceremony::Member& member) {
@@ -192,7 +193,7 @@ class CrossCheck {
   }
 
   bool could_be_used(const Entry& entry) const {
-    const auto& text = entry.witness->text;
+    const auto& text = entry.ledger_source->text;
     return is_usable_ && is_usable_(entry.approved, text ? text(request_id_) : nullptr);
   }
 
@@ -201,11 +202,12 @@ class CrossCheck {
   std::vector<ed25519::Point> unread(const EpochCount& counted, std::uint64_t time_ms) const {
     std::vector<ed25519::Point> out;
     for (const ceremony::Member& member : counted.record->members.members) {
-      const auto witness = std::ranges::find_if(sources_, [&](const LedgerSource& other) {
+      const auto ledger_source = std::ranges::find_if(sources_, [&](const LedgerSource& other) {
         return other.node.identity == member.identity;
       });
-      if (witness == sources_.end() || (!counted.approved.contains(member.identity) &&
-                                        witness->pulled_at_s * 1000 < time_ms + clock_skew_ms)) {
+      if (ledger_source == sources_.end() ||
+          (!counted.approved.contains(member.identity) &&
+           ledger_source->pulled_at_s * 1000 < time_ms + clock_skew_ms)) {
         out.push_back(member.identity);
       }
     }

@@ -40,7 +40,7 @@ class Decisions {
     std::optional<Approved> approved;  // without its request's id; none for a refusal
   };
   const containers::Sorted<LedgerDecision>& all() const { return all_; }
-  const containers::Capacity& room() const { return capacity_; }
+  const containers::Capacity& spill_capacity() const { return capacity_; }
 
  private:
   containers::Capacity capacity_;

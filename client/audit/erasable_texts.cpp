@@ -122,7 +122,7 @@ Result<std::optional<std::uint64_t>> Texts::offset_of(const Hash& salted_hash) c
 
 Status Texts::move_window(std::uint64_t offset) const {
   constexpr std::uint64_t window_size = std::uint64_t{128} * 1024;
-  window_.places.clear();
+  window_.positions.clear();
   QUORATE_TRY(const Bytes entry, file_->read_at(offset, StoredText::head_size));
   QUORATE_TRY(const TextHead first, head_of(entry));
   const std::uint64_t size = window_size + std::min(first.size, StoredText::text_limit);
@@ -130,17 +130,18 @@ Status Texts::move_window(std::uint64_t offset) const {
   window_.begin = offset;
   const auto note = [&](const Hash& hash, ByteView text) {
     const auto begin = static_cast<std::size_t>(text.data() - window_.bytes.data());
-    window_.places.push_back({hash_prefix(hash), hash, begin, text.size()});
+    window_.positions.push_back({hash_prefix(hash), hash, begin, text.size()});
   };
   window_.end = offset + hash_whole_texts(window_.bytes, note);
-  std::ranges::sort(window_.places, {}, &Window::Position::prefix);
+  std::ranges::sort(window_.positions, {}, &Window::Position::prefix);
   return Done{};
 }
 
 std::optional<Texts::Found> Texts::in_window(const Hash& salted_hash) const {
   const std::uint64_t prefix = hash_prefix(salted_hash);
-  const auto end = window_.places.end();
-  auto position = std::ranges::lower_bound(window_.places, prefix, {}, &Window::Position::prefix);
+  const auto end = window_.positions.end();
+  auto position =
+      std::ranges::lower_bound(window_.positions, prefix, {}, &Window::Position::prefix);
   while (position != end && position->prefix == prefix && position->hash != salted_hash) ++position;
   if (position == end || position->prefix != prefix) return std::nullopt;
   const ByteView text = ByteView(window_.bytes).subspan(position->offset, position->size);
@@ -153,7 +154,7 @@ Result<std::optional<Texts::Found>> Texts::read(const Hash& salted_hash) const {
   if (unindexed_ != nullptr) {
     if (window_.end < size_) QUORATE_CHECK(move_window(window_.end));
     if (std::optional<Found> next = in_window(salted_hash)) return next;
-    QUORATE_CHECK(make_index(unindexed_->room()));
+    QUORATE_CHECK(make_index(unindexed_->spill_capacity()));
   }
   QUORATE_TRY(const std::optional<std::uint64_t> offset, offset_of(salted_hash));
   if (!offset) return std::optional<Found>();

@@ -71,7 +71,7 @@ class Texts {
       std::size_t size;
     };
     Bytes bytes;
-    std::vector<Position> places;  // ascending by prefix
+    std::vector<Position> positions;  // ascending by prefix
     std::uint64_t begin = 0;
     std::uint64_t end = 0;  // of its last whole text, in the file
   };

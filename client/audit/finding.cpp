@@ -77,12 +77,12 @@ Result<std::optional<Explanation>> Explanations::find(const Finding& finding) co
 }
 
 Status Explanations::keep(const Finding& finding, const Explanation& explanation) const {
-  constexpr std::size_t most_words = 4096;
+  constexpr std::size_t max_text_bytes = 4096;
   const nlohmann::ordered_json json = {{"who", explanation.who},
                                        {"time", explanation.time_s},
                                        {"reason", explanation.reason},
                                        {"kind", name(finding.kind)},
-                                       {"what", printable(finding.what.substr(0, most_words))}};
+                                       {"what", printable(finding.what.substr(0, max_text_bytes))}};
   return home::write_file(folder_ / to_hex(digest_of(finding)), json.dump(1) + "\n", 0600,
                           home::Existing::replace);
 }

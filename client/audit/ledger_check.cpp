@@ -40,7 +40,7 @@ bool is_at_all_at_once(const ledger::Ceremony& step) {
 }  // namespace
 
 LedgerCheck::LedgerCheck(Node node, DecisionCallback on_decision)
-    : node_(std::move(node)), tell_(std::move(on_decision)) {}
+    : node_(std::move(node)), on_decision_(std::move(on_decision)) {}
 
 void LedgerCheck::expect(const ledger::Tree& tree, Finding otherwise) {
   if (QUORATE_PLANTED(forgetful_audit)) return;
@@ -98,7 +98,8 @@ void LedgerCheck::inspect_time(const ledger::Record& record, ByteView leaf) {
 }
 
 void LedgerCheck::see(const ledger::Record& record, const ledger::Verdict& verdict, ByteView leaf) {
-  if (verdict.decision == ledger::Decision::refuse && tell_) tell_(verdict.request_id, nullptr);
+  if (verdict.decision == ledger::Decision::refuse && on_decision_)
+    on_decision_(verdict.request_id, nullptr);
   switch (verdict.decision) {
     case ledger::Decision::approve: ++counts_.approved; break;
     case ledger::Decision::refuse: ++counts_.refused; return;
@@ -111,7 +112,7 @@ void LedgerCheck::see(const ledger::Record& record, const ledger::Verdict& verdi
   if (recent_.size() == recent_approvals) recent_.pop_front();
   recent_.push_back({verdict.request_id, verdict.root_id, verdict.document, verdict.epoch,
                      verdict.not_after, record.time_ms, frontier_.size(), verdict.kind});
-  if (tell_) tell_(verdict.request_id, &recent_.back());
+  if (on_decision_) on_decision_(verdict.request_id, &recent_.back());
 }
 
 void LedgerCheck::see(const ledger::Record& record, const ledger::Ceremony& ceremony,

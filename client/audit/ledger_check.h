@@ -114,7 +114,7 @@ class LedgerCheck {
   };
 
   Node node_;
-  DecisionCallback tell_;
+  DecisionCallback on_decision_;
   Frontier frontier_;  // of the leaves taken, without the one at hand
   std::multimap<std::uint64_t, Expected> expected_;
   std::uint64_t latest_ms_ = 0;

@@ -81,13 +81,13 @@ std::string format(const Mark& mark) {
   std::string out(first_line);
   out += "\nleaves " + std::to_string(mark.leaves_bytes) + "\ntexts " +
          std::to_string(mark.texts_bytes) + "\npulled " + std::to_string(mark.pulled_at_s) +
-         "\nsize " + std::to_string(mark.held.frontier.size()) + "\nsubtrees ";
+         "\nsize " + std::to_string(mark.position.frontier.size()) + "\nsubtrees ";
   bool is_first = true;
-  for (const Hash& hash : mark.held.frontier.subtrees()) {
+  for (const Hash& hash : mark.position.frontier.subtrees()) {
     out += (is_first ? "" : " ") + to_hex(hash);
     is_first = false;
   }
-  return out + "\n\n" + mark.held.note;
+  return out + "\n\n" + mark.position.note;
 }
 
 Result<Mark> parse_mark(std::string_view text) {
@@ -100,12 +100,12 @@ Result<Mark> parse_mark(std::string_view text) {
   QUORATE_TRY(const std::uint64_t size, lines.number("size "));
   QUORATE_TRY(const std::string_view hashes, lines.value("subtrees "));
   QUORATE_TRY(std::vector<Hash> subtrees, parse_hashes(hashes));
-  QUORATE_TRY(mark.held.frontier, Frontier::make(size, std::move(subtrees)));
+  QUORATE_TRY(mark.position.frontier, Frontier::make(size, std::move(subtrees)));
   QUORATE_TRY(const std::string_view empty, lines.value(""));
   if (!nothing.empty() || !empty.empty() || lines.rest().empty()) {
     return fail(Code::malformed, "expected the checkpoint's note after an empty line");
   }
-  mark.held.note = std::string(lines.rest());
+  mark.position.note = std::string(lines.rest());
   return mark;
 }
 
@@ -139,7 +139,7 @@ Result<LedgerCopy> LedgerCopy::open(const Path& folder, const std::string& node)
 Result<Leaves> LedgerCopy::leaves(std::uint64_t first, std::uint64_t offset) const {
   QUORATE_TRY(home::FileReader file, home::FileReader::open(leaves_file(), mark_.leaves_bytes));
   QUORATE_CHECK(file.begin_at(offset));
-  return Leaves(std::move(file), mark_.held.frontier.size() - first);
+  return Leaves(std::move(file), mark_.position.frontier.size() - first);
 }
 
 std::uint64_t LedgerCopy::texts_size() const {
@@ -227,7 +227,7 @@ Result<Frontier> LedgerCopy::read_progress() {
     return fail(Code::malformed, "the files have changed");
   QUORATE_TRY(home::FileReader leaves, home::FileReader::open(file("leaves"), ends.leaves));
   QUORATE_CHECK(leaves.begin_at(mark_.leaves_bytes));
-  Frontier frontier = mark_.held.frontier;
+  Frontier frontier = mark_.position.frontier;
   while (leaves.left() > 0) {
     QUORATE_TRY(const ByteView leaf, leaves.read_blob(stored_leaf_limit));
     frontier.add(ledger::leaf_hash(leaf));
@@ -374,7 +374,7 @@ Result<std::vector<Finding>> LedgerCopy::contradictions() const {
 void Receipts::want(const Finding& finding) {
   for (const RecordPosition& position : finding.records) {
     const bool is_here = position.node == ledger_copy_->node() &&
-                         position.index < ledger_copy_->mark().held.frontier.size();
+                         position.index < ledger_copy_->mark().position.frontier.size();
     if (is_here && proofs_.size() < receipts_limit) proofs_.try_emplace(position.index);
   }
 }
@@ -391,7 +391,7 @@ Status Receipts::read() {
   std::map<std::uint64_t, Wanted> wanted;
   std::vector<Hash> roots;
   std::vector<Hash> block;
-  const PullPosition& stored = ledger_copy_->mark().held;
+  const PullPosition& stored = ledger_copy_->mark().position;
   QUORATE_TRY(Leaves leaves, ledger_copy_->leaves());
   for (std::uint64_t index = 0;; ++index) {
     QUORATE_TRY(std::optional<Bytes> leaf, leaves.next());

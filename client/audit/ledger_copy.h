@@ -43,7 +43,7 @@ struct Mark {
   std::uint64_t leaves_bytes = 0;
   std::uint64_t texts_bytes = 0;
   std::uint64_t pulled_at_s = 0;  // by this machine's clock
-  PullPosition held;
+  PullPosition position;
 
   friend bool operator==(const Mark&, const Mark&) = default;
 };
@@ -81,7 +81,7 @@ class LedgerCopy {
   static Result<LedgerCopy> open(const Path& folder, const std::string& node);
 
   const std::string& node() const { return node_; }
-  bool is_pulled() const { return !mark_.held.note.empty(); }
+  bool is_pulled() const { return !mark_.position.note.empty(); }
   const Mark& mark() const { return mark_; }
 
   // From the record `first` on, which begins at this offset.
@@ -95,7 +95,7 @@ class LedgerCopy {
   Path leaves_file() const { return file("leaves"); }
   Path index_folder() const { return folder_ / "index" / node_; }
   // For temporary files, which may be as large as the copies: on their disk.
-  containers::Capacity room() const { return {folder_.string()}; }
+  containers::Capacity spill_capacity() const { return {folder_.string()}; }
 
   // Before the first append(): takes up what a pull left that broke off, as far as it was noted,
   // and returns the tree with those leaves. None if there is no such rest, or it has changed since.

@@ -33,7 +33,7 @@ Pull::Pull(Node node, PullPosition stored, std::optional<Frontier> unproven)
 std::optional<HistoryCall> Pull::next() {
   if (has_ended()) return std::nullopt;
   for (Part& part : parts_) {
-    if (!std::exchange(part.is_asked, true)) return part.call;
+    if (!std::exchange(part.is_sent, true)) return part.call;
   }
   if (stage_ != Stage::fetching || parts_.size() >= max_concurrent_calls) return std::nullopt;
   const std::uint64_t from =
@@ -205,7 +205,7 @@ Result<std::optional<Finding>> Cosigning::prove(const Page& page) {
   return std::nullopt;
 }
 
-Result<CosignOutcome> Cosigning::judge(const wire::Cosigned& answer) {
+Result<CosignOutcome> Cosigning::evaluate_answer(const wire::Cosigned& answer) {
   QUORATE_TRY(const ledger::Checkpoint checkpoint,
               ledger::open_note(call_.checkpoint, of_.origin, of_.identity));
   if (!answer.contradicted.empty()) {

@@ -119,7 +119,7 @@ class Pull {
   // How large the node's ledger is, once it has said so.
   std::uint64_t target_size() const { return target_ ? target_->tree.size : 0; }
   // All of the node's checkpoint, once it has ended and nothing was found.
-  const PullPosition& held() const { return pull_position_; }
+  const PullPosition& position() const { return pull_position_; }
   // The tree of all leaves that take() has returned, which nothing proves before the end.
   const Frontier& frontier() const { return frontier_; }
   std::uint64_t reached() const { return frontier_.size(); }
@@ -130,7 +130,7 @@ class Pull {
   // A stretch of leaves, from its ask until they are taken.
   struct Part {
     HistoryCall call;
-    bool is_asked = false;
+    bool is_sent = false;
     std::optional<Page> answer = {};
   };
 
@@ -177,7 +177,7 @@ class Cosigning {
   // `malformed`, `signature_invalid`.
   Result<std::optional<Finding>> prove(const Page& page);
   // Fails where the answer proves nothing: `malformed`, `signature_invalid`.
-  Result<CosignOutcome> judge(const wire::Cosigned& answer);
+  Result<CosignOutcome> evaluate_answer(const wire::Cosigned& answer);
 
  private:
   struct Earlier {

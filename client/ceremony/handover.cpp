@@ -172,21 +172,21 @@ bool carry_to(home::Nodes& nodes, const ByteArray<32>& root_id, const std::vecto
 
 }  // namespace
 
-Carried carry_handover(home::Nodes& nodes, const home::QuorumSnapshot& survey,
+Carried carry_handover(home::Nodes& nodes, const home::QuorumSnapshot& quorum_snapshot,
                        const ceremony::EpochRecord& root) {
-  constexpr std::size_t most_of_a_node = 8;  // a corrupt one can claim any number
+  constexpr std::size_t max_per_node = 8;  // a corrupt one can claim any number
   const auto is_member = [&](const Node& node) {
     return root.members.find(node.identity) != nullptr;
   };
   std::vector<Node> givers;
   std::vector<Waiter> waiters;
-  for (const home::NodeSnapshot& snapshot : survey.nodes) {
+  for (const home::NodeSnapshot& snapshot : quorum_snapshot.nodes) {
     const home::RootAtNode* own = snapshot.root(root.root_id());
     if (own == nullptr || !snapshot.has_revocation) continue;
     givers.push_back(snapshot.node);
     if (own->handovers.empty() || own->state == wire::RootState::retired) continue;
     waiters.push_back({snapshot.node, own->handovers});
-    waiters.back().pending.resize(std::min(own->handovers.size(), most_of_a_node));
+    waiters.back().pending.resize(std::min(own->handovers.size(), max_per_node));
   }
   // Those who left may be why there was a reshare.
   std::stable_partition(givers.begin(), givers.end(), is_member);
@@ -206,27 +206,28 @@ Carried carry_handover(home::Nodes& nodes, const home::QuorumSnapshot& survey,
   return out;
 }
 
-bool is_possible(const home::QuorumSnapshot& survey, const ceremony::EpochRecord& base) {
+bool is_possible(const home::QuorumSnapshot& quorum_snapshot, const ceremony::EpochRecord& base) {
   const auto has_feature = [&](const ceremony::Member& member) {
-    const home::NodeSnapshot* snapshot = survey.find(member.identity);
+    const home::NodeSnapshot* snapshot = quorum_snapshot.find(member.identity);
     return snapshot != nullptr && snapshot->has_revocation;
   };
   return std::ranges::count_if(base.members.members, has_feature) >= base.members.threshold;
 }
 
-bool is_ruled_out(const home::QuorumSnapshot& survey, const ceremony::EpochRecord& base) {
+bool is_ruled_out(const home::QuorumSnapshot& quorum_snapshot, const ceremony::EpochRecord& base) {
   const auto may_have_feature = [&](const ceremony::Member& member) {
-    const home::NodeSnapshot* snapshot = survey.find(member.identity);
+    const home::NodeSnapshot* snapshot = quorum_snapshot.find(member.identity);
     return snapshot == nullptr || snapshot->problem || snapshot->has_revocation;
   };
   return std::ranges::count_if(base.members.members, may_have_feature) < base.members.threshold;
 }
 
-std::vector<HandoverObstacle> try_notes(home::Nodes& nodes, const home::QuorumSnapshot& survey,
+std::vector<HandoverObstacle> try_notes(home::Nodes& nodes,
+                                        const home::QuorumSnapshot& quorum_snapshot,
                                         const ceremony::EpochRecord& base,
                                         const MemberSet& target) {
   std::vector<home::Node> targets;
-  for (const home::NodeSnapshot& snapshot : survey.nodes) {
+  for (const home::NodeSnapshot& snapshot : quorum_snapshot.nodes) {
     const ed25519::Point& identity = snapshot.node.identity;
     const bool takes_part =
         base.members.find(identity) != nullptr || target.find(identity) != nullptr;
@@ -241,7 +242,7 @@ std::vector<HandoverObstacle> try_notes(home::Nodes& nodes, const home::QuorumSn
     Result<HandoverNote> note = open_note(*answers[i]);
     if (!note) continue;
     const HandoverNote& stored_note = notes.emplace(identity, *std::move(note)).first->second;
-    const home::RootAtNode* root = survey.find(identity)->root(base.root_id());
+    const home::RootAtNode* root = quorum_snapshot.find(identity)->root(base.root_id());
     const bool has_share =
         root != nullptr && root->record == base &&
         (root->state == wire::RootState::active || root->state == wire::RootState::retiring);

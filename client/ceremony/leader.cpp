@@ -79,19 +79,19 @@ void Leader::advance() {
     conclude_if_settled();
     return;
   }
-  bool are_leavers_asked = false;
+  bool has_called_leavers = false;
   for (auto& [member_id, member] : members_) {
     if (member.retry_at && *member.retry_at > now_) continue;
     member.retry_at.reset();
     const std::optional<Step> question = question_for(member);
-    if (!question || member.asked == question || member.owes_an_answer()) continue;
+    if (!question || member.pending_step == question || member.owes_an_answer()) continue;
     if (question == Step::activate && !member.receives &&
         !std::exchange(member.was_dismissed, true)) {
-      are_leavers_asked = true;
+      has_called_leavers = true;
     }
     call(member, *question);
   }
-  if (are_leavers_asked) patient_until_ = now_ + wait_for_leavers_ms;
+  if (has_called_leavers) patient_until_ = now_ + wait_for_leavers_ms;
   report_progress();
   if (step_ == Step::activate && is_complete()) finish(result());
 }
@@ -107,7 +107,7 @@ void Leader::enter(Step step) {
 
 bool Leader::is_missing(const Member& member) const {
   switch (step_) {
-    case Step::fetch: return member.asked == Step::fetch;
+    case Step::fetch: return member.pending_step == Step::fetch;
     case Step::hello: return member.receives && !member.hello;
     case Step::opening: return member.receives && !member.opening && !is_dealt();
     case Step::deal: return member.dealer && !member.deal && !member.is_left_out;
@@ -269,12 +269,12 @@ bool Leader::is_its_turn(const Member& member) const {
 }
 
 void Leader::call(Member& member, Step step) {
-  member.asked = step;
+  member.pending_step = step;
   member.checking = choices_;
-  actions_.emplace_back(Send{member.number, ask_for(step)});
+  actions_.emplace_back(Send{member.number, call_for_step(step)});
 }
 
-Call Leader::ask_for(Step step) const {
+Call Leader::call_for_step(Step step) const {
   const auto deals = [&] {
     std::vector<Signed> messages;
     if (proposal_.sharing() == dkg::Sharing::reshare) messages = all(Step::hello);
@@ -284,7 +284,8 @@ Call Leader::ask_for(Step step) const {
   switch (step) {
     case Step::fetch: return ceremony::call::Fetch{id_};
     case Step::hello:
-      return ceremony::call::Open{plan_.proposal, plan_.administrators, plan_.operator_word};
+      return ceremony::call::Open{plan_.proposal, plan_.administrators,
+                                  plan_.operator_confirmation};
     case Step::opening: return ceremony::call::Hellos{id_, all(Step::hello)};
     case Step::deal: {
       std::vector<Signed> messages = all(Step::hello);
@@ -320,7 +321,8 @@ void Leader::break_with(Error error) {
 // who still owe an answer when they have given it: answers belong to the last ask.
 void Leader::conclude_if_settled() {
   for (auto& [member_id, member] : members_) {
-    if (ending_.empty() || member.is_holder || member.asked || member.was_notified || member.lost)
+    if (ending_.empty() || member.is_holder || member.pending_step || member.was_notified ||
+        member.lost)
       continue;
     member.was_notified = true;
     call(member, Step::evidence);

@@ -46,15 +46,16 @@ struct Plan {
   Bytes proposal;                           // as administrators signed it
   std::vector<Bytes> administrators;        // their SSHSIG blobs
   std::map<Identifier, std::string> names;  // of every party, by its number, for people
-  Bytes operator_word{};  // counts at every node that lists its signer; at the others it waits
+  Bytes
+      operator_confirmation{};  // counts at every node that lists its signer; at the others it waits
   std::set<ed25519::Point> without_share{};  // not asked to deal in a reshare
 };
 
 // Events. The Identifier is the number of the party whose identity the channel is pinned to;
 // answers belong to the last ask on that channel.
-enum class Begin { anew, resume };
+enum class Begin { from_scratch, resume };
 struct Start {
-  Begin begin = Begin::anew;
+  Begin begin = Begin::from_scratch;
 };
 struct MessageArrived {
   Identifier member;
@@ -98,7 +99,7 @@ std::string_view name(ParticipantStatus participant_status);
 struct MemberReport {
   Identifier member;
   std::string name;
-  ParticipantStatus conduct;
+  ParticipantStatus status;
   std::uint32_t code;  // of a refusal, as it travelled; else 0
   std::string reason;  // printable ASCII
 };
@@ -164,25 +165,25 @@ class Leader {
     std::optional<Signed> opening = {};
     std::optional<Signed> deal = {};
     std::optional<Signed> confirm = {};
-    bool is_open = false;             // of who sends no hello
-    bool is_left_out = false;         // its deal
-    std::size_t checking = 0;         // which choice of deals it was sent last
-    std::size_t checked = 0;          // and has found good
-    bool is_active = false;           // or, where it leaves: has answered the certificate
-    bool was_dismissed = false;       // it leaves, and was sent the certificate
-    bool has_ended = false;           // what it did rules its part out for good
-    std::string lacks_operator = {};  // as it said it
-    std::optional<Step> asked = {};   // the question that is open
+    bool is_open = false;                   // of who sends no hello
+    bool is_left_out = false;               // its deal
+    std::size_t checking = 0;               // which choice of deals it was sent last
+    std::size_t checked = 0;                // and has found good
+    bool is_active = false;                 // or, where it leaves: has answered the certificate
+    bool was_dismissed = false;             // it leaves, and was sent the certificate
+    bool has_ended = false;                 // what it did rules its part out for good
+    std::string lacks_operator = {};        // as it said it
+    std::optional<Step> pending_step = {};  // the question that is open
     std::optional<std::uint64_t> retry_at = {};  // it was busy
     std::optional<std::string> lost = {};
     bool was_notified = false;  // why it has ended
-    ParticipantStatus conduct = ParticipantStatus::fine;
+    ParticipantStatus status = ParticipantStatus::fine;
     std::uint32_t code = 0;
     std::string reason = {};
 
     // An answer belongs to the last ask, so no other is made before it is there. From who is lost
     // only one is still worth waiting for: he may have the whole certificate.
-    bool owes_an_answer() const { return asked && (!lost || asked == Step::fetch); }
+    bool owes_an_answer() const { return pending_step && (!lost || pending_step == Step::fetch); }
   };
 
   Leader(Plan plan, ceremony::Proposal proposal);
@@ -230,7 +231,7 @@ class Leader {
   bool is_missing(const Member& member) const;
   bool is_reshare() const { return proposal_.kind == ceremony::Kind::reshare; }
   void call(Member& member, Step step);
-  Call ask_for(Step step) const;
+  Call call_for_step(Step step) const;
   SignedTranscript certificate() const;
   void break_with(Error error);
   void spoil_with(Error error);

@@ -19,7 +19,7 @@ namespace {
 // How often a node is asked whose operator has not accepted yet.
 constexpr std::uint64_t operator_poll_ms = 1000;
 
-std::string_view words(AbortReason reason) {
+std::string_view abort_reason_text(AbortReason reason) {
   switch (reason) {
     case AbortReason::by_operator: return "its operator or an administrator ended it";
     case AbortReason::guilty_message: return "it found that a member sent an invalid message";
@@ -62,18 +62,18 @@ Leader::Slot Leader::slot_of(Step step) {
 
 void Leader::on(const MessageArrived& event) {
   Member* member = find(event.member);
-  if (member == nullptr || !member->asked) return;  // repeated, or late
-  const Step step = *std::exchange(member->asked, std::nullopt);
+  if (member == nullptr || !member->pending_step) return;  // repeated, or late
+  const Step step = *std::exchange(member->pending_step, std::nullopt);
   const auto is_signed_as = [&](std::string_view label) {
     return encoding::verifies(member->identity, label, event.message.body, event.message.signature);
   };
-  const bool is_what_we_asked_for =
+  const bool is_expected_message =
       (step == Step::hello && member->receives && is_signed_as(hello_label_of(proposal_))) ||
       (step == Step::opening && is_signed_as(opening_label)) ||
       (step == Step::deal && is_signed_as(deal_label_of(proposal_))) ||
       (step == Step::confirm && is_signed_as(confirm_label));
   if (is_certified_ && step != Step::activate) return;
-  if (is_what_we_asked_for) {
+  if (is_expected_message) {
     take(*member, step, event.message);
     return;
   }
@@ -121,7 +121,7 @@ bool Leader::take_abort(Member& member, const Signed& message) {
           refuses_deal
               ? Error{Code::deal_invalid,
                       "a member says that its share is invalid, or that the key is not new"}
-              : Error{Code::ceremony_ended, std::string(words(abort->reason))});
+              : Error{Code::ceremony_ended, std::string(abort_reason_text(abort->reason))});
   return true;
 }
 
@@ -162,13 +162,13 @@ bool Leader::take_complaint(Member& member, const Signed& message) {
 
 void Leader::on(const StateArrived& event) {
   Member* member = find(event.member);
-  if (member == nullptr || !member->asked) return;
-  const Step step = *std::exchange(member->asked, std::nullopt);
+  if (member == nullptr || !member->pending_step) return;
+  const Step step = *std::exchange(member->pending_step, std::nullopt);
   if (step == Step::activate) {
     if (event.state ==
         (member->receives ? wire::CeremonyState::active : wire::CeremonyState::removed)) {
       member->is_active = true;
-      if (member->conduct != ParticipantStatus::guilty) member->conduct = ParticipantStatus::fine;
+      if (member->status != ParticipantStatus::guilty) member->status = ParticipantStatus::fine;
       return;
     }
     is_spoiled_ =
@@ -189,12 +189,12 @@ void Leader::on(const StateArrived& event) {
 
 void Leader::on(const Refused& event) {
   Member* member = find(event.member);
-  if (member == nullptr || !member->asked) return;
-  const Step step = *std::exchange(member->asked, std::nullopt);
+  if (member == nullptr || !member->pending_step) return;
+  const Step step = *std::exchange(member->pending_step, std::nullopt);
   const std::optional<Code> code = code_of_number(event.code);
   if (code == Code::busy) {
     member->retry_at = now_ + signing::named_wait_ms(event.wait_s);
-    if (member->conduct == ParticipantStatus::fine) member->reason = fit_to_show(event.reason);
+    if (member->status == ParticipantStatus::fine) member->reason = fit_to_show(event.reason);
     return;
   }
   if (step == Step::hello && code == Code::operator_missing && proposal_.needs_operators()) {
@@ -216,7 +216,7 @@ void Leader::on(const Refused& event) {
 void Leader::on(const MalformedAnswer& event) {
   Member* member = find(event.member);
   if (member == nullptr) return;
-  const Step step = std::exchange(member->asked, std::nullopt).value_or(step_);
+  const Step step = std::exchange(member->pending_step, std::nullopt).value_or(step_);
   fail_in(*member, step, ParticipantStatus::malformed, {Code::malformed, fit_to_show(event.why)});
 }
 
@@ -229,8 +229,8 @@ void Leader::on(const Reconnected& event) {
   if (member == nullptr || !member->lost) return;
   member->lost.reset();
   // What it was to check may be chosen no more: advance() knows.
-  if (member->asked == Step::check) member->asked.reset();
-  if (member->asked) call(*member, *member->asked);
+  if (member->pending_step == Step::check) member->pending_step.reset();
+  if (member->pending_step) call(*member, *member->pending_step);
 }
 
 void Leader::convict(Member& member, ceremony::Role role, const std::string& reason,
@@ -244,8 +244,8 @@ void Leader::convict(Member& member, ceremony::Role role, const std::string& rea
 // Ends this run, unless a reshare can do without that step of this member.
 void Leader::fail_in(Member& member, Step step, ParticipantStatus participant_status,
                      const Error& error, std::uint32_t code) {
-  if (member.conduct != ParticipantStatus::guilty) {
-    member.conduct = participant_status;
+  if (member.status != ParticipantStatus::guilty) {
+    member.status = participant_status;
     member.code = code;
     member.reason = error.message;
   }
@@ -267,8 +267,8 @@ void Leader::fail_in(Member& member, Step step, ParticipantStatus participant_st
 
 void Leader::on(const KnownArrived& event) {
   Member* member = find(event.member);
-  if (member == nullptr || member->asked != Step::fetch) return;
-  member->asked.reset();
+  if (member == nullptr || member->pending_step != Step::fetch) return;
+  member->pending_step.reset();
   if (is_certified_) return;
   const SignedTranscript& known = event.known;
   if (known.proposal == plan_.proposal && !known.confirms.empty()) {
@@ -369,7 +369,7 @@ std::string_view name(ParticipantStatus participant_status) {
 }
 
 std::string text(const MemberReport& report) {
-  std::string out = report.name + ' ' + std::string(name(report.conduct));
+  std::string out = report.name + ' ' + std::string(name(report.status));
   if (report.code != 0) out += ": " + signing::code_name(report.code);
   if (!report.reason.empty()) out += ": " + report.reason;
   return out;
@@ -415,13 +415,14 @@ MemberReport Leader::report_of(const Member& member) {
                         const std::string& reason) {
     return MemberReport{member.number, member.name, participant_status, code, reason};
   };
-  if (member.conduct != ParticipantStatus::fine)
-    return line(member.conduct, member.code, member.reason);
+  if (member.status != ParticipantStatus::fine)
+    return line(member.status, member.code, member.reason);
   if (member.lost) return line(ParticipantStatus::unreachable, 0, *member.lost);
   if (!member.lacks_operator.empty() && !member.was_dismissed) {
     return line(ParticipantStatus::refused, number(Code::operator_missing), member.lacks_operator);
   }
-  if (member.asked || member.retry_at) return line(ParticipantStatus::silent, 0, member.reason);
+  if (member.pending_step || member.retry_at)
+    return line(ParticipantStatus::silent, 0, member.reason);
   return line(ParticipantStatus::fine, 0, "");
 }
 
@@ -439,7 +440,7 @@ Report Leader::report() const {
 Finished Leader::result() const {
   Finished finished{certificate(), *record_, {}, evidence_};
   for (const auto& [member_id, member] : members_) {
-    if (is_missing(member) || member.conduct != ParticipantStatus::fine)
+    if (is_missing(member) || member.status != ParticipantStatus::fine)
       finished.remarks.push_back(report_of(member));
   }
   return finished;

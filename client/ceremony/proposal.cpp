@@ -126,9 +126,10 @@ Result<Proposal> propose_refresh(const Base& base, std::uint64_t now_s, Entropy&
 Result<Proposal> propose_reshare(const Base& base, std::uint16_t threshold,
                                  const std::vector<ed25519::Point>& members, std::uint64_t now_s,
                                  Entropy& entropy) {
-  return follow(Kind::reshare, base,
-                {base.record.root, base.record.purpose, threshold, members, operators_life_s},
-                now_s, entropy);
+  return follow(
+      Kind::reshare, base,
+      {base.record.root, base.record.purpose, threshold, members, operator_proposal_lifetime_s},
+      now_s, entropy);
 }
 
 Result<Proposal> propose_timed_refresh(const Base& base, std::uint64_t now_s, Entropy& entropy) {

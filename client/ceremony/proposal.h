@@ -19,7 +19,7 @@ inline constexpr std::uint64_t backdated_s = 60;  // nodes whose clocks are behi
 inline constexpr std::uint64_t default_lifetime_s = std::uint64_t{60} * 60;
 
 // Where operators must accept it.
-inline constexpr std::uint64_t operators_life_s = std::uint64_t{3} * 24 * 60 * 60;
+inline constexpr std::uint64_t operator_proposal_lifetime_s = std::uint64_t{3} * 24 * 60 * 60;
 
 struct NewRoot {
   std::string name;

@@ -11,7 +11,7 @@ namespace quorate::changes {
 namespace {
 
 struct InboxResponses {
-  std::vector<signing::PendingEntry> held;
+  std::vector<signing::PendingEntry> pending_entries;
   std::optional<Error> refusal;  // the first
 };
 
@@ -23,7 +23,8 @@ InboxResponses inbox_call_for(home::Nodes& nodes, const std::vector<home::Node>&
   for (std::size_t i = 0; i < targets.size(); ++i) {
     if (responses[i]) {
       const auto found = std::ranges::find(*responses[i], id, &wire::PendingRequest::id);
-      if (found != responses[i]->end()) out.held.push_back({targets[i].name, std::move(*found)});
+      if (found != responses[i]->end())
+        out.pending_entries.push_back({targets[i].name, std::move(*found)});
     } else if (!out.refusal) {
       out.refusal = {responses[i].error().code,
                      targets[i].name + ": " + responses[i].error().message};
@@ -51,15 +52,16 @@ std::vector<statement::Evidence> approvals_by_priority(
   const std::size_t threshold = context.root.members.threshold;
   std::vector<statement::Evidence> ordered =
       signing::new_approvals(request, copies, threshold, context.now_s).agreed;
-  std::multimap<std::size_t, statement::Evidence> by_turn;
+  std::multimap<std::size_t, statement::Evidence> by_rank;
   for (const signing::PendingEntry& copy : copies) {
-    std::size_t turn = 0;
+    std::size_t approval_rank = 0;
     for (statement::Evidence& approval :
          signing::new_approvals(request, {&copy, 1}, 1, context.now_s).agreed) {
-      if (std::ranges::count(ordered, approval) == 0) by_turn.emplace(turn++, std::move(approval));
+      if (std::ranges::count(ordered, approval) == 0)
+        by_rank.emplace(approval_rank++, std::move(approval));
     }
   }
-  for (auto& [turn, approval] : by_turn) ordered.push_back(std::move(approval));
+  for (auto& [approval_rank, approval] : by_rank) ordered.push_back(std::move(approval));
   return ordered;
 }
 
@@ -79,8 +81,8 @@ Result<ApprovalOutcome> exchange_approvals(home::Nodes& nodes, const ChangeExcha
   const signing::PendingId id = statement::request_id(request.statement);
   const statement::Request own = request;
   InboxResponses responses = inbox_call_for(nodes, members, id, statement::encode(own));
-  if (signing::add_approvals(request, approvals_by_priority(own, responses.held, context),
-                             context.now_s)) {
+  if (signing::add_approvals(
+          request, approvals_by_priority(own, responses.pending_entries, context), context.now_s)) {
     // A member may have been down when its operator approved. Each approval goes alone, so that a
     // wrong one costs no other.
     for (const statement::Evidence& evidence : request.evidence) {
@@ -88,20 +90,20 @@ Result<ApprovalOutcome> exchange_approvals(home::Nodes& nodes, const ChangeExcha
       if (signing::add_approvals(single, {&evidence, 1}, context.now_s))
         (void)inbox_call_for(nodes, members, id, statement::encode(single));
     }
-    responses.held = inbox_call_for(nodes, members, id, {}).held;
+    responses.pending_entries = inbox_call_for(nodes, members, id, {}).pending_entries;
   }
   const std::size_t threshold = context.root.members.threshold;
-  if (responses.held.size() < threshold) {
+  if (responses.pending_entries.size() < threshold) {
     return Unexpected(responses.refusal.value_or(
         Error{Code::too_few_nodes, "too few members of the root " + context.root.root +
                                        " answer and hold the change for approval; " +
                                        std::to_string(threshold) + " are needed"}));
   }
   std::vector<std::string> waiting;
-  for (const auto& [node, pending] : responses.held) {
+  for (const auto& [node, pending] : responses.pending_entries) {
     if (pending.state == wire::PendingState::waiting) waiting.push_back(node);
   }
-  const std::size_t ready = responses.held.size() - waiting.size();
+  const std::size_t ready = responses.pending_entries.size() - waiting.size();
   if (ready >= threshold) return ApprovalOutcome{};
   return ApprovalOutcome{std::move(waiting), threshold - ready};
 }
@@ -132,7 +134,7 @@ Result<std::vector<revocation::Holders>> count_change_holders(
 std::optional<statement::Request> find_proposal(home::Nodes& nodes, const ChangeExchange& exchange,
                                                 const signing::PendingId& id) {
   for (const signing::PendingEntry& copy :
-       inbox_call_for(nodes, exchange.followers(), id, {}).held) {
+       inbox_call_for(nodes, exchange.followers(), id, {}).pending_entries) {
     statement::Request bare = signing::without_approvals(
         signing::request_in(copy.pending).value_or(statement::Request()));
     if (is_signed_by_proposer(bare)) return bare;
@@ -181,7 +183,8 @@ Result<ApprovalOutcome> approve(home::Nodes& nodes, ChangeExchange& exchange,
       return Unexpected(done.error());
     if (!outcome.waiting.empty()) return outcome;
   }
-  QUORATE_TRY(outcome.holders, count_change_holders(nodes, exchange, context.survey, {{id, {}}}));
+  QUORATE_TRY(outcome.holders,
+              count_change_holders(nodes, exchange, context.take_snapshot, {{id, {}}}));
   return outcome;
 }
 
@@ -197,9 +200,9 @@ std::vector<signing::PendingSummary> list_proposals(home::Nodes& nodes,
   for (std::size_t i = 0; i < targets.size(); ++i) {
     for (wire::PendingRequest& pending :
          responses[i].value_or(std::vector<wire::PendingRequest>())) {
-      const bool is_sought = digits.empty() ? pending.state != wire::PendingState::signed_
-                                            : to_hex(pending.id).starts_with(digits);
-      if (is_sought && pending.root == root.root && pending.profile.empty())
+      const bool is_match = digits.empty() ? pending.state != wire::PendingState::signed_
+                                           : to_hex(pending.id).starts_with(digits);
+      if (is_match && pending.root == root.root && pending.profile.empty())
         copies.push_back({targets[i].name, std::move(pending)});
     }
   }
@@ -215,12 +218,12 @@ std::vector<signing::PendingSummary> list_proposals(home::Nodes& nodes,
 }
 
 Result<std::vector<revocation::Holders>> count_holders_of_heads(
-    home::Nodes& nodes, ChangeExchange& exchange, const home::TakeSnapshot& survey,
+    home::Nodes& nodes, ChangeExchange& exchange, const home::TakeSnapshot& take_snapshot,
     const std::vector<std::string>& names) {
   ChangeExchange::NamesByChange changes;
   for (const std::string& name : names)
     changes[*exchange.known().heads().of(name).change_ids.begin()].push_back(name);
-  return count_change_holders(nodes, exchange, survey, changes);
+  return count_change_holders(nodes, exchange, take_snapshot, changes);
 }
 
 }  // namespace quorate::changes

@@ -39,7 +39,7 @@ bool is_safe_to_join(const signing::PendingSummary& proposal, const ChangeExchan
 struct ApprovalContext {
   ceremony::EpochRecord root;
   std::uint64_t now_s;
-  home::TakeSnapshot survey;
+  home::TakeSnapshot take_snapshot;
   // Returns the root's Ed25519 signature, verified.
   std::function<Result<Bytes>(const statement::Request&)> sign;
 };
@@ -56,13 +56,13 @@ struct ApprovalOutcome {
 };
 
 // `request` is for a change, and has this operator's signature as proposer or approver. Fails with
-// a member's reason if fewer than t keep the request, and as `sign` and `survey` do.
+// a member's reason if fewer than t keep the request, and as `sign` and `take_snapshot` do.
 Result<ApprovalOutcome> approve(home::Nodes& nodes, ChangeExchange& exchange,
                                 const ApprovalContext& context, const statement::Request& request);
 
 // Step 4 alone, for names whose heads `exchange` has fetched.
 Result<std::vector<revocation::Holders>> count_holders_of_heads(
-    home::Nodes& nodes, ChangeExchange& exchange, const home::TakeSnapshot& survey,
+    home::Nodes& nodes, ChangeExchange& exchange, const home::TakeSnapshot& take_snapshot,
     const std::vector<std::string>& names);
 
 }  // namespace quorate::changes

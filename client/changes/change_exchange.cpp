@@ -30,7 +30,7 @@ std::vector<Node> ChangeExchange::followers() const {
 std::set<std::uint8_t> ChangeExchange::differing_buckets() {
   const std::vector<Node> targets = nodes_.all();
   const auto responses =
-      nodes_.held(targets, encode(Query{Query::Type::bucket_hashes, known_.root()}));
+      nodes_.fetch_document(targets, encode(Query{Query::Type::bucket_hashes, known_.root()}));
   std::map<std::pair<std::uint8_t, Hash>, std::size_t> counts;
   for (std::size_t i = 0; i < targets.size(); ++i) {
     const Result<BucketHashes> hashes =
@@ -68,7 +68,7 @@ Result<bool> ChangeExchange::take_page(const Result<home::TrustDocument>& respon
 ChangeExchange::IdsByNode ChangeExchange::fetch(Query query) {
   IdsByNode ids_by_node;
   for (std::vector<Node> targets = followers(); !targets.empty(); ++query.page) {
-    const auto responses = nodes_.held(targets, encode(query));
+    const auto responses = nodes_.fetch_document(targets, encode(query));
     std::vector<Node> have_more;
     for (std::size_t i = 0; i < targets.size(); ++i) {
       const Result<bool> is_further = take_page(responses[i], ids_by_node[targets[i].identity]);
@@ -138,8 +138,8 @@ std::map<ed25519::Point, Status> ChangeExchange::query_in_force(const NamesByCha
   for (const auto& [node, problem] : problems_) out.emplace(node, Unexpected(problem));
   const std::vector<Node> targets = followers();
   for (const auto& [id, names] : changes) {
-    const auto responses =
-        nodes_.held(targets, encode(Query{Query::Type::in_force, known_.root(), {}, names, id}));
+    const auto responses = nodes_.fetch_document(
+        targets, encode(Query{Query::Type::in_force, known_.root(), {}, names, id}));
     for (std::size_t i = 0; i < targets.size(); ++i) {
       if (!responses[i]) out.emplace(targets[i].identity, Unexpected(responses[i].error()));
     }

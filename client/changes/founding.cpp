@@ -87,7 +87,7 @@ Result<statement::Statement> first_change(std::span<const Offer> offers,
       "",
       {},
       begin_s,
-      begin_s + statement::longest_life_s,
+      begin_s + statement::max_request_lifetime_s,
       statement::Change{offers.front().operator_card.keys.front().blob(), encode(entries)}};
   std::copy_n(hash_of(offers).begin(), first.nonce.size(), first.nonce.begin());
   return first;

@@ -124,7 +124,7 @@ std::size_t min_operators(const std::vector<std::string>& operators, std::size_t
 
 Result<ceremony::Proposal> founding_proposal(std::span<const Offer> offers, std::uint16_t threshold,
                                              const std::string& root, const std::string& purpose) {
-  ceremony::NewRoot wanted{root, purpose, threshold, {}, statement::longest_life_s};
+  ceremony::NewRoot wanted{root, purpose, threshold, {}, statement::max_request_lifetime_s};
   for (const Offer& offer : offers) wanted.members.push_back(offer.node);
   NonceOfOffers nonce(hash_of(offers));
   return propose(wanted, founding_time(offers), nonce);

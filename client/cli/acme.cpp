@@ -77,7 +77,7 @@ void add_acme(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
       group, "account", "Print an ACME account's thumbprint, and the lines that pin the account",
       "  quorate acme account account.key --url https://acme.corp.example --identity corp.example");
-  auto& arguments = bind_command(command, chosen, show_account, Nodes::not_asked);
+  auto& arguments = bind_command(command, chosen, show_account, Nodes::not_contacted);
   add_path(command, {"KEYFILE", "the account's public or private key, in PEM or as a JWK"},
            Need::required, arguments.key);
   add_text(command, {"--url", "the front end's address, for the DNS records", "URL"},

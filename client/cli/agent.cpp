@@ -34,7 +34,7 @@ struct AgentArguments {
   std::string hosts;
   std::vector<std::string> signing_roots;
   Credentials credentials;
-  std::string life;
+  std::string lifetime;
   std::optional<Path> socket;
   std::optional<Path> upstream;
   std::optional<std::uint16_t> wait_ms;
@@ -123,9 +123,9 @@ agent::JobEnd failed_job(const CommandError& problem) {
   if (problem.exit == Exit::too_few) end.ending = agent::Ending::unreachable;
   if (problem.code == CommandCode::pending) end.ending = agent::Ending::pending;
   for (const NodeOutcome& node : problem.nodes) {
-    end.words += "\n  " + printable(node.node + "  " + formatted(node));
+    end.message += "\n  " + printable(node.node + "  " + formatted(node));
   }
-  if (!problem.next.empty()) end.words += "\n  next: " + printable(problem.next);
+  if (!problem.next.empty()) end.message += "\n  next: " + printable(problem.next);
   return end;
 }
 
@@ -285,7 +285,7 @@ CommandResult<Exit> run_agent(const AgentArguments& arguments, const Common& com
                            {},
                            arguments.wait_ms.value_or(agent::usual_wait_ms)};
   AgentJobs jobs{common, arguments.credentials};
-  QUORATE_TRY(jobs.ttl_s, life_of(arguments.life, Sent::now));
+  QUORATE_TRY(jobs.ttl_s, parse_request_lifetime(arguments.lifetime, Sent::now));
   ServerOptions server;
   {  // its connections and their threads end before any job is forked
     QUORATE_TRY(Client client, Client::open(common, console));
@@ -319,7 +319,7 @@ void add_agent(CLI::App& program, Chosen& chosen) {
       program, "agent", "Run an SSH agent that asks the quorum for certificates and signatures",
       "  quorate agent --socket ~/.ssh/quorate-agent &\n"
       "  SSH_AUTH_SOCK=~/.ssh/quorate-agent ssh server");
-  const auto common = add_common(command, Nodes::asked);
+  const auto common = add_common(command, Nodes::contacted);
   const auto arguments = std::make_shared<AgentArguments>();
   add_text(command,
            {"--root",
@@ -347,7 +347,7 @@ void add_agent(CLI::App& program, Chosen& chosen) {
       arguments->signing_roots);
   add_credentials(command, arguments->credentials);
   add_text(command, {"--life", "how long a request stays valid (default: 1h)", "P"}, Need::optional,
-           arguments->life);
+           arguments->lifetime);
   add_path(command,
            {"--socket",
             "where to listen (default: quorate-agent in $XDG_RUNTIME_DIR, or in the home)", "PATH"},

@@ -215,9 +215,9 @@ class Server {
     if (!peer) return;
     // Or one host that the agent is forwarded to could take all. 0 is every process of another
     // namespace.
-    constexpr std::ptrdiff_t most_of_one_process = 100;
+    constexpr std::ptrdiff_t max_per_process = 100;
     const auto is_its = [&](const auto& entry) { return entry.second.process == *peer; };
-    if (*peer != 0 && std::ranges::count_if(callers_, is_its) >= most_of_one_process) return;
+    if (*peer != 0 && std::ranges::count_if(callers_, is_its) >= max_per_process) return;
     callers_.try_emplace(++last_id_, *peer, std::move(socket), surroundings_.upstream);
     agent_.set_hosts(surroundings_.hosts());
     agent_.opened(last_id_, program_of(*peer));
@@ -268,10 +268,10 @@ class Server {
     jobs_.try_emplace(start.id, [&] { return surroundings_.work(start.job); });
   }
   void act(const agent::Cancel& cancel) { jobs_.erase(cancel.id); }
-  void act(const agent::Log& log) { surroundings_.log(std::string(speaker) + log.words); }
+  void act(const agent::Log& log) { surroundings_.log(std::string(speaker) + log.message); }
   void act(const agent::NotifyUser& notice) {
     write_to_terminal(callers_.at(notice.connection).process,
-                      std::string(speaker) + notice.words + "\r\n");
+                      std::string(speaker) + notice.message + "\r\n");
   }
 
   agent::Agent& agent_;
@@ -309,7 +309,7 @@ void end_group_with_agent(int socket) {
   ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
   const agent::JobEnd end = work();
   ssh::Writer out;
-  out.u8(static_cast<std::uint8_t>(end.ending)).text(end.words);
+  out.u8(static_cast<std::uint8_t>(end.ending)).text(end.message);
   to_agent.send(out.string(end.bytes).string(end.signature).bytes());
   ::_exit(0);
 }

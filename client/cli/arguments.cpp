@@ -31,7 +31,7 @@ void add_common_options(CLI::App& command, Nodes nodes, Common& common) {
   add_flag(command, {"--json", "print the result as one JSON object"}, common.wants_json);
   add_flag(command, {"--verbose,--progress", "show progress, even without a terminal"},
            common.wants_progress);
-  if (nodes == Nodes::not_asked) return;
+  if (nodes == Nodes::not_contacted) return;
   add_path(command,
            {"--home",
             "the client's folder (default: $QUORATE_HOME, or $XDG_CONFIG_HOME/quorate, or "
@@ -96,12 +96,12 @@ void add_path(CLI::App& command, const Named& named, std::optional<Path>& value)
 }
 
 void add_number(CLI::App& command, const Named& named, std::uint16_t& value, Range range) {
-  add(command, named, Need::required, value).check(CLI::Range(range.least, range.most));
+  add(command, named, Need::required, value).check(CLI::Range(range.min_value, range.max_value));
 }
 
 void add_number(CLI::App& command, const Named& named, std::optional<std::uint16_t>& value,
                 Range range) {
-  add(command, named, Need::optional, value).check(CLI::Range(range.least, range.most));
+  add(command, named, Need::optional, value).check(CLI::Range(range.min_value, range.max_value));
 }
 
 void add_list(CLI::App& command, const Named& named, Need need, std::vector<std::string>& value) {

@@ -46,7 +46,7 @@ void choose(CLI::App& command, Chosen& chosen, std::shared_ptr<Common> common,
 // --json and --verbose; with Nodes::asked also --home, --timeout and --nodes.
 // Nodes::home for those that need the home alone; Nodes::of_quorums, with --timeout, where the
 // nodes are those of several homes.
-enum class Nodes { not_asked, home, of_quorums, asked };
+enum class Nodes { not_contacted, home, of_quorums, contacted };
 std::shared_ptr<Common> add_common(CLI::App& command, Nodes nodes, double timeout_s = 10);
 // add_common() and choose() in one. Returns the command's arguments, for its flags to fill in.
 template <typename Arguments>
@@ -67,8 +67,8 @@ struct Named {
 };
 enum class Need { optional, required };
 struct Range {
-  int least;
-  int most;
+  int min_value;
+  int max_value;
 };
 
 // The values live as long as the program's App. An optional one keeps its value as the

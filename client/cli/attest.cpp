@@ -194,7 +194,7 @@ void add_params(CLI::App& command, AttestParams& params) {
       command,
       {"--life",
        "how long the attestation is valid; by default 5m, or less if the profile demands it", "P"},
-      Need::optional, params.life);
+      Need::optional, params.lifetime);
   add_text(command,
            {"--profile", "the profile in the nodes' policy to use, if several fit", "NAME"},
            Need::optional, params.profile);
@@ -204,9 +204,9 @@ Json root_json(const RootOutcome& root) {
   Json nodes = Json::array();
   for (const signing::NodeReport& node : root.nodes) {
     const std::optional<Code> known = code_of_number(node.code);
-    const bool is_refusal = node.conduct == signing::SignerStatus::refused && known.has_value();
+    const bool is_refusal = node.status == signing::SignerStatus::refused && known.has_value();
     nodes.push_back({{"name", node.name},
-                     {"code", is_refusal ? name(*known) : signing::name(node.conduct)},
+                     {"code", is_refusal ? name(*known) : signing::name(node.status)},
                      {"reason", node.reason}});
   }
   return {{"name", root.root},

@@ -144,10 +144,10 @@ CommandResult<Exit> show_records(const RecordFilter& filter, const Common& commo
                   : formatted(read, names),
               read.record.time_ms);
   }));
-  if (lines.empty()) out.words("no such record\n");
+  if (lines.empty()) out.print_text("no such record\n");
   out.begin_list("records");
   QUORATE_CHECK(lines.each([&](const std::string& line) {
-    out.words(line);
+    out.print_text(line);
     if (out.is_json()) out.item(Json::parse(line, nullptr, false));
   }));
   out.finish();
@@ -203,7 +203,7 @@ void add_pull(CLI::App& audit, Chosen& chosen) {
       "  the copies are in audit/ of the home; exits with 0 when all are up to date,\n"
       "  with 1 when a ledger was cut or rewritten, with 2 when a copy is damaged or its index\n"
       "  can't be written, and with 3 when a node can't be reached");
-  choose(command, chosen, add_common(command, Nodes::asked), pull);
+  choose(command, chosen, add_common(command, Nodes::contacted), pull);
 }
 
 void add_verify(CLI::App& audit, Chosen& chosen) {
@@ -219,7 +219,7 @@ void add_verify(CLI::App& audit, Chosen& chosen) {
       command,
       {"--blame", "verify this proof from `quorate blame list` instead of the ledgers", "FILE"},
       *blame);
-  choose(command, chosen, add_common(command, Nodes::asked),
+  choose(command, chosen, add_common(command, Nodes::contacted),
          [blame](const Common& common, const Console& console) {
            return *blame ? verify_blame(**blame, common, console) : run_verify(common, console);
          });
@@ -232,7 +232,7 @@ void add_settle(CLI::App& audit, Chosen& chosen) {
       "  quorate audit settle --reason 'bravo lacked the new profile'\n"
       "  exits with 1 if a request stays unsettled, and with 3 if a ledger was not read\n"
       "  a request that the audit can't judge before the next pull gives only a warning");
-  auto& arguments = bind_command(command, chosen, run_settle, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_settle, Nodes::contacted);
   add_text(command, {"--reason", "also accept what can't be revoked, and record why", "TEXT"},
            Need::optional, arguments.params.reason);
   add_flag(command, {"--yes", "do not ask for confirmation"}, arguments.is_confirmed);
@@ -248,7 +248,7 @@ void add_explain(CLI::App& audit, Chosen& chosen) {
       "  quorate audit explain 3f9a0c11d2e4 --reason 'bravo got a new clock battery'\n"
       "  quorate audit explain 3f9a0c11d2e4 --undo\n"
       "  `audit verify` still lists it; later findings of the same kind fail the audit again");
-  auto& arguments = bind_command(command, chosen, run_explain, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_explain, Nodes::contacted);
   add_files(command, {"ID", "a finding's id, as `audit verify` prints it", "ID"},
             arguments.params.ids);
   add_text(command, {"--reason", "why it is harmless, in one line", "TEXT"}, Need::optional,
@@ -275,7 +275,7 @@ void add_show(CLI::App& audit, Chosen& chosen) {
   CLI::App& command = add_command(audit, "show", "Show records of the pulled ledgers",
                                   "  quorate audit show --who alice --since 2d\n"
                                   "  quorate audit show --root ssh-users --code approval_missing");
-  auto& filter = bind_command(command, chosen, show_records, Nodes::asked);
+  auto& filter = bind_command(command, chosen, show_records, Nodes::contacted);
   add_filter(command, filter);
 }
 
@@ -283,7 +283,7 @@ void add_export(CLI::App& audit, Chosen& chosen) {
   CLI::App& command =
       add_command(audit, "export", "Print records of the pulled ledgers as JSON, one per line",
                   "  quorate audit export --since 1d | jq -r .decision | sort | uniq -c");
-  auto& filter = bind_command(command, chosen, export_records, Nodes::asked);
+  auto& filter = bind_command(command, chosen, export_records, Nodes::contacted);
   add_filter(command, filter);
 }
 
@@ -293,7 +293,7 @@ void add_trace(CLI::App& audit, Chosen& chosen) {
       "  quorate audit trace ~/.ssh/id_ed25519-cert.pub\n"
       "  quorate audit trace release.tar.gz.sig --file release.tar.gz",
       "Exits with 1 if the signature is invalid, or is in fewer ledgers than the threshold.");
-  auto& arguments = bind_command(command, chosen, run_trace, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_trace, Nodes::contacted);
   add_path(
       command,
       {"--file", "the signed file; by default the signature's name without its extension", "FILE"},
@@ -312,7 +312,7 @@ void add_statement(CLI::App& audit, Chosen& chosen) {
       add_command(audit, "statement",
                   "Print what an approved request asked for, such as a Release file or a tag",
                   "  quorate audit statement 50135357339288d3 >Release");
-  auto& id = bind_command(command, chosen, show_statement, Nodes::asked);
+  auto& id = bind_command(command, chosen, show_statement, Nodes::contacted);
   add_text(command, {"REQUEST", "the request's id, as `audit show` or `audit trace` prints it"},
            Need::required, id);
 }

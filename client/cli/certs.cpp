@@ -99,8 +99,9 @@ Status write_table(const containers::Sorted<revocation::InventoryEntry>& certifi
     }
   };
   const auto write_row = [&](const CertificateRow& row) {
-    for (std::size_t i = 0; i < widths.size(); ++i) out.words(padded(row[i], widths[i]) + "  ");
-    out.words(row.back() + "\n");
+    for (std::size_t i = 0; i < widths.size(); ++i)
+      out.print_text(padded(row[i], widths[i]) + "  ");
+    out.print_text(row.back() + "\n");
   };
   measure(headings);
   QUORATE_CHECK(certificates.each(
@@ -146,8 +147,8 @@ CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& com
                               const Console& console) {
   revocation::CertificateFilter filter = arguments.filter;
   if (!arguments.ending.empty()) {
-    constexpr std::uint64_t most_days = 3653;
-    const Result<std::uint64_t> period = parse_days(arguments.ending, most_days);
+    constexpr std::uint64_t max_days = 3653;
+    const Result<std::uint64_t> period = parse_days(arguments.ending, max_days);
     if (!period) return usage("--ending: " + period.error().message, "write 30d for thirty days");
     filter.ending_s = *period;
   }
@@ -169,8 +170,8 @@ CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& com
   const bool is_complete = listing.gaps.empty();
   LongResult out(console);
   QUORATE_CHECK(write_certificates(selected.shown, out));
-  out.words((is_complete ? summary_of(selected.shown.size(), filter) : "") +
-            remarks_on(selected, filter));
+  out.print_text((is_complete ? summary_of(selected.shown.size(), filter) : "") +
+                 remarks_on(selected, filter));
   out.members(
       {{"lapsed", selected.lapsed}, {"complete", is_complete}, {"gaps", gaps_json(listing.gaps)}});
   if (!is_complete && out.is_json())
@@ -189,7 +190,7 @@ void add_certs(CLI::App& program, Chosen& chosen) {
       "  quorate certs --who bob --all        everything bob ever requested\n"
       "  reads the nodes' ledgers, which needs the auditor role; exits with 3 if it could not\n"
       "  read enough of them to be sure that the list is complete");
-  auto& arguments = bind_command(command, chosen, run_certs, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_certs, Nodes::contacted);
   revocation::CertificateFilter& filter = arguments.filter;
   add_text(command, {"--who", "only those that this person or server asked for", "NAME"},
            Need::optional, filter.who);

@@ -185,7 +185,7 @@ void LongResult::add_json(const Json& json, std::string_view indent) {
   add(rest);
 }
 
-void LongResult::words(std::string_view text) {
+void LongResult::print_text(std::string_view text) {
   if (!is_json()) add(text);
 }
 

@@ -97,7 +97,7 @@ class LongResult {
 
   bool is_json() const { return console_.style() == Style::json; }
 
-  void words(std::string_view text);
+  void print_text(std::string_view text);
 
   // A member of the object. The list ends where the next member begins.
   void begin_list(const std::string& name);

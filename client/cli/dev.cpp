@@ -63,7 +63,7 @@ constexpr std::array purposes = {Purpose{"ssh-users", "ssh-user-ca"},  Purpose{"
 CommandResult<Done> make_if_needed(const UpArguments& arguments,
                                    const dev::QuorumFolder& quorum_dir,
                                    const dev::Progress& progress) {
-  if (dev::is_made(quorum_dir)) {
+  if (dev::is_created(quorum_dir)) {
     QUORATE_TRY(const std::vector<std::string> names, quorum_dir.node_names());
     if (!arguments.nodes || *arguments.nodes == names.size()) return Done{};
     return usage(quorum_dir.folder().string() + " holds a quorum of " +
@@ -368,7 +368,7 @@ CommandResult<dev::Running> bring_up(const UpArguments& arguments,
                {"roots", names}};
   if (acme) json.update(json_of_acme(quorum_dir, *acme, services));
   std::string next = acme ? format_acme(quorum_dir, *acme, services) : "";
-  if (arguments.wants_gateway || dev::is_made(dev::partner_of(quorum_dir))) {
+  if (arguments.wants_gateway || dev::is_created(dev::partner_of(quorum_dir))) {
     QUORATE_TRY(const dev::LocalGateway gateway, bring_gateway_up(arguments, quorum_dir, console));
     services.push_back(gateway.service);
     json["gateway"] = {{"url", gateway.url}, {"visitor", gateway.visitor.string()}};
@@ -383,7 +383,7 @@ CommandResult<dev::Running> bring_up(const UpArguments& arguments,
 
 // --foreground stops the quorum at its end, so it must not take over one that others rely on.
 CommandResult<Done> check_stopped(const dev::QuorumFolder& quorum_dir) {
-  if (!dev::is_made(quorum_dir)) return Done{};
+  if (!dev::is_created(quorum_dir)) return Done{};
   QUORATE_TRY(const std::vector<std::string> names, quorum_dir.node_names());
   for (const std::string& name : names) {
     if (!dev::running_node(quorum_dir.node(name))) continue;
@@ -441,7 +441,7 @@ std::pair<std::string, std::string> format_how(dev::StoppedNode::How how) {
 
 CommandResult<Exit> down(const Path& folder, const Common& /*common*/, const Console& console) {
   const dev::QuorumFolder quorum_dir(folder);
-  if (!dev::is_made(quorum_dir)) {
+  if (!dev::is_created(quorum_dir)) {
     return usage("there is no quorum in " + quorum_dir.folder().string(),
                  "--dir names the folder that `quorate dev up` was given");
   }
@@ -486,7 +486,7 @@ void add_up(CLI::App& dev, Chosen& chosen) {
       add_command(dev, "up", "Create and start a local quorum, or restart its stopped nodes",
                   "  quorate dev up --dir /tmp/quorum --nodes 3 --threshold 2\n"
                   "  quorate dev up --acme");
-  auto& arguments = bind_command(command, chosen, up, Nodes::not_asked);
+  auto& arguments = bind_command(command, chosen, up, Nodes::not_contacted);
   const Range range{2, dev::max_nodes};
   add_path(command, {"--dir", "the folder for the quorum's files", "D"}, Need::optional,
            arguments.folder);
@@ -513,7 +513,7 @@ void add_up(CLI::App& dev, Chosen& chosen) {
 void add_down(CLI::App& dev, Chosen& chosen) {
   CLI::App& command = add_command(dev, "down", "Stop the nodes of a local quorum",
                                   "  quorate dev down --dir /tmp/quorum");
-  Path& folder = bind_command(command, chosen, down, Nodes::not_asked);
+  Path& folder = bind_command(command, chosen, down, Nodes::not_contacted);
   folder = default_folder;
   add_path(command, {"--dir", "the folder that `quorate dev up` was given", "D"}, Need::optional,
            folder);

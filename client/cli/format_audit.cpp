@@ -64,7 +64,7 @@ struct RecordFormatter {
                       root_name(meaning.roots, verdict.root_id) + "  " + title(verdict.kind);
     if (const std::string names = names_certified_by(verdict, meaning.texts); !names.empty())
       out += " for " + names;
-    if (!persons.asked.empty()) out += ", asked by " + joined(persons.asked);
+    if (!persons.requesters.empty()) out += ", asked by " + joined(persons.requesters);
     if (!persons.approved.empty()) out += ", approved by " + joined(persons.approved);
     out += ", request " + shortened(verdict.request_id);
     if (verdict.code != 0) {
@@ -112,7 +112,7 @@ struct ToJson {
                  {"profile", to_hex(verdict.profile)},
                  {"revocation", verdict.revocation},
                  {"not_after", verdict.not_after},
-                 {"asked_by", persons.asked},
+                 {"asked_by", persons.requesters},
                  {"approved_by", persons.approved}};
     if (const std::string names = names_certified_by(verdict, meaning.texts); !names.empty()) {
       json["names"] = names;
@@ -197,16 +197,17 @@ Json json_of_order(const TracedOrder& order) {
 Status write_disputed(const containers::Sorted<audit::Disputed>& all, LongResult& out) {
   constexpr std::size_t max_shown = 10;
   if (all.empty()) return Done{};
-  out.words(std::to_string(all.size()) + (all.size() == 1 ? " request was" : " requests were") +
-            " approved by some nodes and reported as refused by others\n");
+  out.print_text(std::to_string(all.size()) +
+                 (all.size() == 1 ? " request was" : " requests were") +
+                 " approved by some nodes and reported as refused by others\n");
   std::size_t count = 0;
   QUORATE_CHECK(all.each([&](const audit::Disputed& disputed) {
     if (count++ >= max_shown) return;
-    out.words("  request " + to_hex(disputed.request_id) + " for " + disputed.root +
-              ": approved by " + joined(disputed.approved_by) + "; refused by " +
-              joined(disputed.refused_by) + "\n");
+    out.print_text("  request " + to_hex(disputed.request_id) + " for " + disputed.root +
+                   ": approved by " + joined(disputed.approved_by) + "; refused by " +
+                   joined(disputed.refused_by) + "\n");
   }));
-  if (all.size() > max_shown) out.words("  --json lists them all\n");
+  if (all.size() > max_shown) out.print_text("  --json lists them all\n");
   return Done{};
 }
 
@@ -261,19 +262,19 @@ Status write_as_text(const Verification& verification, LongResult& out) {
   std::size_t unsettled = 0;
   QUORATE_CHECK(verification.findings.each([&](const audit::Finding& finding) {
     if (finding.kind != audit::Kind::too_few_ledgers)
-      return out.words(formatted(std::vector<audit::Finding>{finding}));
+      return out.print_text(formatted(std::vector<audit::Finding>{finding}));
     ++unsettled;
-    out.words("unsettled (too_few_ledgers): " + finding.what + "\n    id " + audit::id_of(finding) +
-              "\n");
+    out.print_text("unsettled (too_few_ledgers): " + finding.what + "\n    id " +
+                   audit::id_of(finding) + "\n");
   }));
-  out.words(formatted(verification.explained) + format_ledgers(verification) +
-            std::to_string(across.settled) + " requests stand in enough ledgers\n");
+  out.print_text(formatted(verification.explained) + format_ledgers(verification) +
+                 std::to_string(across.settled) + " requests stand in enough ledgers\n");
   QUORATE_CHECK(across.unsettled.each([&](const audit::Unsettled& entry) {
-    out.words("  request " + to_hex(entry.request_id) + " for " + entry.root + ": so far in " +
-              std::to_string(entry.approved) + " of " + std::to_string(entry.needed) + "\n");
+    out.print_text("  request " + to_hex(entry.request_id) + " for " + entry.root + ": so far in " +
+                   std::to_string(entry.approved) + " of " + std::to_string(entry.needed) + "\n");
   }));
   QUORATE_CHECK(write_disputed(across.refused, out));
-  out.words(format_conclusion(verification, unsettled));
+  out.print_text(format_conclusion(verification, unsettled));
   return Done{};
 }
 
@@ -450,7 +451,7 @@ std::string formatted(const Trace& trace) {
   for (const ledger::Hash& request : history.requests)
     out += "request      " + to_hex(request) + "\n";
   if (history.order) out += format_order(*history.order);
-  out += "asked by     " + join_or(history.asked, "nobody") + "\n";
+  out += "asked by     " + join_or(history.requesters, "nobody") + "\n";
   out += "approved by  " + join_or(history.approved, "nobody; no approval was needed, or given") +
          "\n";
   std::size_t width = 0;
@@ -468,7 +469,7 @@ Json json_of(const Trace& trace) {
   Json verdicts = Json::array();
   for (const TracedVerdict& decision : history.decided) {
     Json json = json_of(decision.read, {audit::Texts(), trace.roots});
-    json["asked_by"] = decision.persons.asked;
+    json["asked_by"] = decision.persons.requesters;
     json["approved_by"] = decision.persons.approved;
     json["reason"] = decision.reason;
     verdicts.push_back(std::move(json));
@@ -478,7 +479,7 @@ Json json_of(const Trace& trace) {
                {"root_id", to_hex(traced.root_id)},
                {"document", to_hex(traced.document)},
                {"requests", requests},
-               {"asked_by", history.asked},
+               {"asked_by", history.requesters},
                {"approved_by", history.approved},
                {"signers", history.signers},
                {"verdicts", verdicts}};

@@ -16,7 +16,7 @@ using status::RootStatus;
 using status::StatusReport;
 
 std::string format_failures(const RootStatus& root) {
-  if (!root.life.is_in_use()) return status::formatted(root.life.state);
+  if (!root.lifecycle.is_in_use()) return status::formatted(root.lifecycle.state);
   const long survives = root.survives();
   if (survives < 0) return "can't sign: " + std::to_string(-survives) + " more needed";
   if (root.fails_a_trial()) return "FAILS A TRIAL";
@@ -67,8 +67,8 @@ std::string format_nodes(const std::vector<NodeStatus>& nodes) {
       out += "    replicas: " + status::format_replicas(status::replicas_of(node.health)) + "\n";
     if (node.is_without_root) out += "    it belongs to no root\n";
     if (!node.rude.empty()) out += "    RUDE, as it was told to be; " + node.rude + "\n";
-    if (!node.policy_trouble.empty()) {
-      out += "    its newer policy.toml is not in force: " + node.policy_trouble + "\n";
+    if (!node.policy_error.empty()) {
+      out += "    its newer policy.toml is not in force: " + node.policy_error + "\n";
     }
     if (node.is_rewritten) {
       out += "    ITS LEDGER WAS CUT OR REWRITTEN: " + node.ledger_problem +
@@ -99,9 +99,9 @@ std::string format_policies(const StatusReport& report) {
 std::string format_alarms(const StatusReport& report) {
   std::string out;
   for (const RootStatus& root : report.roots) {
-    for (const status::Notice& notice : root.life.notices) {
+    for (const status::Notice& notice : root.lifecycle.notices) {
       if (notice.weight != status::Weight::alarm) continue;
-      out += "ALARM: root " + root.record.root + ": " + notice.words + "\n";
+      out += "ALARM: root " + root.record.root + ": " + notice.message + "\n";
     }
   }
   return out;
@@ -110,7 +110,7 @@ std::string format_alarms(const StatusReport& report) {
 std::string format_outage(const StatusReport& report) {
   bool has_root = false;
   for (const RootStatus& root : report.roots) {
-    if (!root.life.is_in_use()) continue;
+    if (!root.lifecycle.is_in_use()) continue;
     if (root.survives() >= 0) return "";
     has_root = true;
   }
@@ -141,7 +141,7 @@ std::string format_faults(const StatusReport& report) {
     }
   }
   for (const status::Problem& problem : status::faults_of_nodes(report))
-    out += "  " + problem.words + "\n";
+    out += "  " + problem.message + "\n";
   return out.empty() ? out : "needs attention\n" + out;
 }
 
@@ -178,7 +178,7 @@ Json faults_json(const NodeStatus& node) {
     out.push_back({{"code", fault.code.text()},
                    {"root", fault.root},
                    {"refuses", fault.refuses},
-                   {"text", fault.words}});
+                   {"text", fault.message}});
   }
   return out;
 }
@@ -195,9 +195,9 @@ Json replicas_json(const NodeStatus& node) {
   return out;
 }
 
-std::string trouble_of(const NodeStatus& node) {
+std::string node_problem_text(const NodeStatus& node) {
   const wire::HealthFault* const fault = wire::refusing(node.faults, "");
-  return node.problem.empty() && fault != nullptr ? fault->words : node.problem;
+  return node.problem.empty() && fault != nullptr ? fault->message : node.problem;
 }
 
 std::string format_unaccepted(const StatusReport& report) {
@@ -228,7 +228,7 @@ Json lifecycle_json(const status::Lifecycle& lifecycle) {
   Json notices = Json::array();
   for (const status::Notice& notice : lifecycle.notices) {
     notices.push_back(
-        {{"code", notice.code.text()}, {"node", notice.node}, {"text", notice.words}});
+        {{"code", notice.code.text()}, {"node", notice.node}, {"text", notice.message}});
   }
   const auto or_null = [](std::uint64_t value) { return value == 0 ? Json() : Json(value); };
   return {{"state", status::name(lifecycle.state)},
@@ -315,16 +315,16 @@ std::string format_roots(const StatusReport& report) {
            std::to_string(root.members.size()) + ", " + std::to_string(root.usable()) +
            " usable: " + format_failures(root) + "\n";
     for (const status::MemberStatus& member : root.members) {
-      if (member.is_usable || member.is_node_at_fault || !root.life.is_in_use()) continue;
+      if (member.is_usable || member.is_node_at_fault || !root.lifecycle.is_in_use()) continue;
       out += "    not " + member.name + ": " + member.problem + "\n";
     }
-    out += "    " + status::format_shares(root.life, report.now_s) + "\n";
+    out += "    " + status::format_shares(root.lifecycle, report.now_s) + "\n";
     out += format_successors(root, report.now_s);
-    for (const status::Notice& notice : root.life.notices) {
+    for (const status::Notice& notice : root.lifecycle.notices) {
       // Both stand at the top.
       if (notice.weight == status::Weight::alarm || notice.code == wire::FaultCode::older_release)
         continue;
-      out += "    " + notice.words + "\n";
+      out += "    " + notice.message + "\n";
     }
   }
   if (roots.empty()) out += format_no_roots(report);
@@ -337,7 +337,7 @@ Exit exit_of(const StatusReport& report) {
   if (std::ranges::any_of(report.nodes, &NodeStatus::is_rewritten)) return Exit::refused;
   if (!format_alarms(report).empty()) return Exit::refused;
   const bool has_dead_root = std::ranges::any_of(report.roots, [](const RootStatus& root) {
-    return root.life.is_in_use() && root.survives() < 0;
+    return root.lifecycle.is_in_use() && root.survives() < 0;
   });
   const bool has_node = std::ranges::any_of(report.nodes, &NodeStatus::shows_roots);
   if (has_dead_root || !has_node) return Exit::too_few;
@@ -367,7 +367,7 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
                      {"pinned", root.is_pinned},
                      {"members", members},
                      {"successors", successors_json(root)}});
-    roots.back().update(lifecycle_json(root.life));
+    roots.back().update(lifecycle_json(root.lifecycle));
   }
   Json nodes = Json::array();
   for (const NodeStatus& node : report.nodes) {
@@ -379,14 +379,14 @@ Json json_of(const home::Roster& roster, const StatusReport& report) {
                      {"operator", node.operator_name},
                      {"address", node.address},
                      {"reachable", node.is_reachable},
-                     {"trouble", trouble_of(node)},
+                     {"trouble", node_problem_text(node)},
                      {"faults", faults_json(node)},
                      {"replicas", replicas_json(node)},
                      {"custody", node.custody},
                      {"custody_state", node.custody_state},
                      {"version", node.version},
                      {"policies", node.policies},
-                     {"policy_trouble", node.policy_trouble},
+                     {"policy_trouble", node.policy_error},
                      {"rude", node.rude},
                      {"ledger", ledger},
                      {"ledger_trouble", node.ledger_problem},

@@ -16,7 +16,7 @@ Json json_of_krl(const ssh::KrlHeader& header) {
 
 CommandResult<Exit> make(const KrlParams& params, const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(const MadeKrl result, make_krl(client, params));
+  QUORATE_TRY(const KrlResult result, make_krl(client, params));
   const std::string krl = "KRL " + std::to_string(result.number);
   if (!result.signature) {
     console.result(krl + " matches the newest list: nothing to do yet\n",
@@ -74,7 +74,7 @@ void add_max_age(CLI::App& command, std::string& max_age) {
 void add_make(CLI::App& krl, Chosen& chosen) {
   CLI::App& command = add_command(krl, "make", "Make a signed KRL from the newest revocation list",
                                   "  quorate krl make --to /srv/www/quorate");
-  auto& arguments = bind_command(command, chosen, make, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, make, Nodes::contacted);
   add_text(command, {"--root", "the revocation root, if there are several", "NAME"}, Need::optional,
            arguments.root);
   add_text(command,
@@ -106,7 +106,7 @@ void add_install(CLI::App& krl, Chosen& chosen) {
 void add_krl_show(CLI::App& krl, Chosen& chosen) {
   CLI::App& command = add_command(krl, "show", "Show what a KRL revokes, and whether it is overdue",
                                   "  quorate krl show /etc/ssh/revoked_keys");
-  auto& arguments = bind_command(command, chosen, show_krl, Nodes::not_asked);
+  auto& arguments = bind_command(command, chosen, show_krl, Nodes::not_contacted);
   add_max_age(command, arguments.max_age);
   add_path(command, {"FILE", "the KRL"}, Need::required, arguments.file);
 }
@@ -124,7 +124,7 @@ void add_krl(CLI::App& program, Chosen& chosen) {
       krl, "fetch", "Build the KRL from the nodes' signed list, and install it where sshd reads it",
       "  quorate krl fetch /etc/quorate/ssh/revoked_keys --home /var/lib/quorate-tls");
   add_path(fetch, {"TARGET", "the file that `RevokedKeys` names in sshd_config", "TARGET"},
-           Need::required, bind_command(fetch, chosen, run_krl_fetch, Nodes::asked));
+           Need::required, bind_command(fetch, chosen, run_krl_fetch, Nodes::contacted));
   add_krl_show(krl, chosen);
 }
 

@@ -88,7 +88,7 @@ void add_kube_credential(CLI::App& program, Chosen& chosen) {
   CLI::App& command =
       add_command(program, "kube-credential", "Print a client certificate and its key for kubectl",
                   "  quorate kube-credential --root people --group developers");
-  KubeArguments& arguments = bind_command(command, chosen, run_kube, Nodes::asked);
+  KubeArguments& arguments = bind_command(command, chosen, run_kube, Nodes::contacted);
   arguments.validity = "+1h";
   RequestParams& request = arguments.request;
   request.waits = true;

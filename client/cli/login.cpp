@@ -66,8 +66,8 @@ CommandResult<Exit> run_login(const LoginArguments& typed, const Common& common,
   LoginParams params = static_cast<const LoginParams&>(arguments);
   params.client = static_cast<const ClientOptions&>(common);
   if (arguments.roster_file) params.roster = {*arguments.roster_file};
-  if (arguments.wants_device) params.way = LoginFlow::device;
-  if (arguments.wants_paste) params.way = LoginFlow::paste;
+  if (arguments.wants_device) params.login_flow = LoginFlow::device;
+  if (arguments.wants_paste) params.login_flow = LoginFlow::paste;
   params.read_line = read_pasted_address;
   params.may_prompt_passphrase = has_terminal();
   QUORATE_TRY(const auto authorities, read_host_authorities(arguments.known_hosts));
@@ -107,7 +107,7 @@ void add_login(CLI::App& program, Chosen& chosen) {
       "  quorate login --to LINK                 the first time\n"
       "  quorate login                           each day; then ssh works",
       "It opens $BROWSER, or else xdg-open; on macOS, open.");
-  auto& arguments = bind_command(command, chosen, run_login, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_login, Nodes::contacted);
   add_text(
       command,
       {"--to", "the quorum, as `quorate link` prints it; adds its host CA to ~/.ssh/known_hosts",

@@ -28,7 +28,7 @@ CommandResult<Exit> run_admit(const AdmitArguments& arguments, const Common& com
   if (arguments.adds) params.second_card = AdmitParams::SecondCard::add;
   if (arguments.replaces) params.second_card = AdmitParams::SecondCard::replace;
   params.proposal.is_input_read =
-      params.exported == "-" || std::ranges::count(params.words, "-") > 0;
+      params.exported == "-" || std::ranges::count(params.operands, "-") > 0;
   return run_proposal<AdmitParams, admit>(params, common, console);
 }
 
@@ -155,12 +155,12 @@ void add_admit(CLI::App& program, Chosen& chosen) {
       program, "admit", "Propose to let people in by their cards, or to give them more rights",
       "  quorate admit bob.card --group engineers\n  quorate admit bob --group approvers",
       proposal_notes);
-  auto& arguments = bind_command(command, chosen, run_admit, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_admit, Nodes::contacted);
   add_positionals(command,
                   {"CARD",
                    "a file that `quorate join` wrote, or the name of somebody who is admitted; - "
                    "is standard input"},
-                  arguments.words);
+                  arguments.operands);
   add_grants(command, "give", arguments.grants);
   add_text(command, {"--account", "their account on servers (default: their name)", "NAME"},
            Need::optional, arguments.account);
@@ -184,7 +184,8 @@ void add_dismiss(CLI::App& program, Chosen& chosen) {
       program, "dismiss", "Propose to shut people or servers out, or to take a right away",
       "  quorate dismiss bob --group approvers\n  quorate dismiss web-07",
       std::string("Certificates stay valid until `quorate revoke`. ") + proposal_notes);
-  auto& params = bind_command(command, chosen, run_proposal<DismissParams, dismiss>, Nodes::asked);
+  auto& params =
+      bind_command(command, chosen, run_proposal<DismissParams, dismiss>, Nodes::contacted);
   add_files(command, {"NAME", "whom to dismiss"}, params.names);
   add_grants(command, "remove only", params.grants);
   add_repeated(command, {"--their-key", "remove only the key with this fingerprint", "SHA256:..."},
@@ -201,7 +202,7 @@ void add_people(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
       program, "people", "List the people and servers that the operators have admitted or invited",
       "  quorate people\n  quorate people bob");
-  auto& arguments = bind_command(command, chosen, run_people, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_people, Nodes::contacted);
   add_text(command, {"NAME", "show the keys, clients and roles of this name"}, Need::optional,
            arguments.name);
   add_flag(command, {"--all", "also those who were dismissed"}, arguments.wants_all);
@@ -211,14 +212,15 @@ void add_link(CLI::App& program, Chosen& chosen) {
   CLI::App& command =
       add_command(program, "link", "Print the link with which newcomers join", "  quorate link",
                   "It holds no secret, but must reach them unchanged.");
-  add_domain(command, bind_command(command, chosen, run_link, Nodes::asked));
+  add_domain(command, bind_command(command, chosen, run_link, Nodes::contacted));
 }
 
 void add_invite(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
       program, "invite", "Propose names for servers, and write the token with which they enroll",
       "  quorate invite web-01 web-02 --valid 1d -o web.token", proposal_notes);
-  auto& params = bind_command(command, chosen, run_proposal<InviteParams, invite>, Nodes::asked);
+  auto& params =
+      bind_command(command, chosen, run_proposal<InviteParams, invite>, Nodes::contacted);
   add_files(command, {"NAME", "the servers' names, without the domain"}, params.names);
   add_path(command, {"-o,--output", "a new file for the token, which is secret", "FILE"},
            Need::required, params.token_file);

@@ -78,7 +78,7 @@ void add_policy(CLI::App& program, Chosen& chosen) {
                 "  quorate policy edit\n  quorate policy lint gateway-policy.toml");
   CLI::App& show = add_command(policy, "show", "Print the policy that the nodes share",
                                "  quorate policy show >policy.toml");
-  choose(show, chosen, add_common(show, Nodes::asked),
+  choose(show, chosen, add_common(show, Nodes::contacted),
          [](const Common& common, const Console& console) {
            return with_session(common, console, [&](ChangeSession& session) -> CommandResult<Exit> {
              const std::string text = printable_lines(session.fetch_policy());
@@ -90,15 +90,15 @@ void add_policy(CLI::App& program, Chosen& chosen) {
       policy, "edit", "Edit the policy that the nodes share, and propose the result",
       "  quorate policy edit\n  quorate policy edit --file policy.toml", proposal_notes);
   auto& arguments =
-      bind_command(edit, chosen, run_proposal<EditArguments, edit_policy>, Nodes::asked);
+      bind_command(edit, chosen, run_proposal<EditArguments, edit_policy>, Nodes::contacted);
   add_path(edit, {"--file", "propose this whole policy, and do not start $EDITOR", "FILE"},
            arguments.file);
   add_proposal_options(edit, arguments.proposal);
   CLI::App& replace =
       add_command(policy, "replace-root", "Propose that a new root signs what an old one signs",
                   "  quorate policy replace-root tls tls-2 --renewals-from +14d", proposal_notes);
-  auto& successor =
-      bind_command(replace, chosen, run_proposal<SuccessorParams, propose_successor>, Nodes::asked);
+  auto& successor = bind_command(replace, chosen, run_proposal<SuccessorParams, propose_successor>,
+                                 Nodes::contacted);
   add_text(replace, {"OLD", "the root that is being replaced"}, Need::required, successor.root);
   add_text(replace, {"NEW", "the root that replaces it"}, Need::required, successor.by);
   add_text(
@@ -119,7 +119,7 @@ void add_setup_logins(CLI::App& setup, Chosen& chosen) {
                   "\\\n      --claim groups=eng --email-domain corp.example",
                   proposal_notes);
   auto& login =
-      bind_command(command, chosen, run_proposal<LoginsParams, propose_logins>, Nodes::asked);
+      bind_command(command, chosen, run_proposal<LoginsParams, propose_logins>, Nodes::contacted);
   const auto text = [&](const Named& named, std::string& value) {
     add_text(command, named, Need::optional, value);
   };
@@ -155,7 +155,7 @@ void add_setup_acme(CLI::App& setup, Chosen& chosen) {
   CLI::App& command = add_command(
       setup, "acme", "Propose an ACME front end, with its orders and its subscribers' revocations",
       "  quorate setup acme acme-front.card --url https://acme.corp.example", proposal_notes);
-  auto& params = bind_command(command, chosen, run_setup_acme, Nodes::asked);
+  auto& params = bind_command(command, chosen, run_setup_acme, Nodes::contacted);
   add_path(command, {"CARD", "the file `card` that `quorate-acme init` wrote"}, Need::required,
            params.card);
   add_text(command,

@@ -88,7 +88,7 @@ void print_audience(const Console& console, const LoadedRequest& loaded) {
 }
 
 Exit print_trust(const Console& console, const StoredTrust& stored) {
-  const Signed& result = stored.made;
+  const Signed& result = stored.result;
   std::string text = format_signed(result);
   if (is_crl(result.statement.kind))
     text += "`quorate revoke --renew --to DIR` writes it where servers read it\n";
@@ -250,7 +250,7 @@ void add_decline(CLI::App& program, Chosen& chosen) {
   CLI::App& command =
       add_command(program, "decline", "Tell a requester that you will not approve their request",
                   "  quorate decline 3fa94c01 --reason 'not the reviewed build'");
-  DeclineParams& arguments = bind_command(command, chosen, run_decline, Nodes::asked);
+  DeclineParams& arguments = bind_command(command, chosen, run_decline, Nodes::contacted);
   add_text(command, {"--reason", "what the requester and the other approvers are told", "TEXT"},
            Need::optional, arguments.reason);
   add_path(command,
@@ -263,7 +263,7 @@ void add_decline(CLI::App& program, Chosen& chosen) {
 // For a command that only reads a request, and prints something of it.
 void add_reader(CLI::App& command, Chosen& chosen,
                 void (*show)(const Console&, const LoadedRequest&)) {
-  const auto common = add_common(command, Nodes::not_asked);
+  const auto common = add_common(command, Nodes::not_contacted);
   const auto file = std::make_shared<Path>();
   add_request_file(command, *file);
   choose(command, chosen, common,
@@ -279,7 +279,7 @@ void add_send(CLI::App& request, Chosen& chosen) {
       request, "sign", "Send a saved or approved request, and write the certificate or signature",
       "  quorate request sign 3fa94c01 --wait\n"
       "  quorate request sign alice.request --nodes alpha,bravo -o alice-cert.pub");
-  const auto common = add_common(command, Nodes::asked);
+  const auto common = add_common(command, Nodes::contacted);
   const auto arguments = std::make_shared<CompletionParams>();
   add_path(command,
            {"-o,--output",
@@ -327,11 +327,11 @@ void add_request(CLI::App& program, Chosen& chosen) {
   CLI::App& list = add_command(request, "list", "List the requests that you made or may approve",
                                "  quorate request list");
   add_flag(list, {"--all", "also those that are signed"},
-           bind_command(list, chosen, run_request_list, Nodes::asked).wants_signed);
+           bind_command(list, chosen, run_request_list, Nodes::contacted).wants_signed);
   CLI::App& show = add_command(request, "show", "Show every field of a request",
                                "  quorate request show 3fa94c01\n"
                                "  quorate request show alice.request");
-  add_request_id_or_file(show, bind_command(show, chosen, run_request_show, Nodes::asked));
+  add_request_id_or_file(show, bind_command(show, chosen, run_request_show, Nodes::contacted));
   add_reader(
       add_command(request, "nonce", "Print the nonce that an ID token for this request must have",
                   "  quorate sign --root files --save release.request --unsigned release.tar.gz\n"
@@ -358,7 +358,7 @@ void add_approve(CLI::App& program, Chosen& chosen) {
                   "  adds your approval to the file; then `quorate request sign alice.request`",
                   "If an operator gives the last approval that a change, revocation or bundle "
                   "needs, this command also applies it.");
-  const auto common = add_common(command, Nodes::asked);
+  const auto common = add_common(command, Nodes::contacted);
   const auto arguments = std::make_shared<ApproveArguments>();
   add_path(command,
            {"--key",

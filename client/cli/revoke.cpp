@@ -271,9 +271,9 @@ CommandResult<Exit> run_revoke(const RevokeArguments& arguments, const Common& c
     return usage("give exactly one of these: who or what to revoke, --list, or --renew",
                  "`quorate revoke --help` ends with examples");
   }
-  constexpr std::uint64_t most_hours = statement::longest_list_life_s / 3600;
-  QUORATE_TRY(params.valid_s, parse_days(arguments.valid, most_hours));
-  if (params.valid_s == 0 || params.valid_s > statement::longest_list_life_s) {
+  constexpr std::uint64_t max_hours = statement::max_list_lifetime_s / 3600;
+  QUORATE_TRY(params.valid_s, parse_days(arguments.valid, max_hours));
+  if (params.valid_s == 0 || params.valid_s > statement::max_list_lifetime_s) {
     return usage("--valid is " + arguments.valid +
                  ", but a revocation list must be valid for more than 0s and at most 7d");
   }
@@ -391,7 +391,7 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
       "expires",
       "Revoking is final: nothing takes an entry off the list before it ends. At a terminal the "
       "command shows what it found, and asks first. In scripts and with --json it does not ask.");
-  auto& arguments = bind_command(command, chosen, run_revoke, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_revoke, Nodes::contacted);
   RevokeParams& params = arguments.params;
   add_positionals(
       command,

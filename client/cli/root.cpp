@@ -122,7 +122,7 @@ void add_root_trust(CLI::App& root, Chosen& chosen) {
       "  quorate root trust ssh-users -o /etc/quorate/ssh_user_ca.pub\n"
       "  quorate root trust ssh-hosts --hosts '*.corp.example' -o quorate_known_hosts\n"
       "  quorate root trust tls -o tls.pem");
-  auto& arguments = bind_command(command, chosen, run_root_trust, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_root_trust, Nodes::contacted);
   add_text(command, {"NAME", "the root"}, Need::required, arguments.name);
   add_text(command,
            {"--hosts", "ssh-host-ca: the hosts that it may vouch for (default: all)", "PATTERN"},
@@ -135,7 +135,7 @@ void add_root_show(CLI::App& root, Chosen& chosen) {
   CLI::App& command =
       add_command(root, "show", "Show a root's public key, members and threshold",
                   "  quorate root show ssh-users --format ssh >/etc/ssh/user_ca.pub");
-  ShowArguments& arguments = bind_command(command, chosen, show_root, Nodes::asked);
+  ShowArguments& arguments = bind_command(command, chosen, show_root, Nodes::contacted);
   add_text(command, {"NAME", "the root"}, Need::required, arguments.name);
   add_text(command,
            {"--format",
@@ -200,7 +200,7 @@ void add_root(CLI::App& program, Chosen& chosen) {
   add_root_create(root, chosen);
   add_root_deal(root, chosen);
   CLI::App& list = add_command(root, "list", "List the roots", "  quorate root list");
-  choose(list, chosen, add_common(list, Nodes::asked), print_roots);
+  choose(list, chosen, add_common(list, Nodes::contacted), print_roots);
   add_root_show(root, chosen);
   add_root_trust(root, chosen);
   add_root_certify(root, chosen);

@@ -35,12 +35,13 @@ CommandResult<Exit> save_waiting(const Console& console, const WaitingFile& file
   QUORATE_CHECK(home::write_file(path, armour(file), 0644,
                                  is_the_same ? home::Existing::replace : home::Existing::refuse));
   const std::string next =
-      file.operator_word.empty()
+      file.operator_confirmation.empty()
           ? "on the machine with the key: quorate root accept --from FILE --key KEY --save FILE"
           : "on a machine that reaches the node: quorate root accept --from FILE";
-  console.result(
-      "saved in " + display(path) + "; next, " + next + "\n",
-      {{"ceremony", to_hex(id)}, {"file", path.string()}, {"signed", !file.operator_word.empty()}});
+  console.result("saved in " + display(path) + "; next, " + next + "\n",
+                 {{"ceremony", to_hex(id)},
+                  {"file", path.string()},
+                  {"signed", !file.operator_confirmation.empty()}});
   return Exit::done;
 }
 
@@ -112,7 +113,7 @@ void add_root_accept(CLI::App& root, Chosen& chosen) {
   CLI::App& accept = add_command(
       root, "accept", "As a node's operator, agree to a reshare, deal, import or retirement",
       "  quorate root accept 6966e5d1 --nodes alpha --key ~/.ssh/id_ed25519");
-  auto& arguments = bind_command(accept, chosen, run_accept, Nodes::asked, default_timeout_s);
+  auto& arguments = bind_command(accept, chosen, run_accept, Nodes::contacted, default_timeout_s);
   add_text(accept, id, Need::optional, arguments.ceremony);
   add_flag(accept, {"--all", "every reshare, deal and import that waits at the nodes of --nodes"},
            arguments.takes_all);
@@ -127,7 +128,7 @@ void add_root_accept(CLI::App& root, Chosen& chosen) {
 
   CLI::App& reject = add_command(root, "reject", "End a ceremony that has not been confirmed yet",
                                  "  quorate root reject 6966e5d1 --key ~/.ssh/id_ed25519");
-  AcceptParams& params = bind_command(reject, chosen, run_reject, Nodes::asked);
+  AcceptParams& params = bind_command(reject, chosen, run_reject, Nodes::contacted);
   add_text(reject, id, Need::required, params.ceremony);
   add_path(reject,
            {"--key", "an administrator's or the operator's key (default: the home's)", "KEY"},

@@ -96,7 +96,7 @@ void add_root_certify(CLI::App& root, Chosen& chosen) {
                   "  quorate root certify tls -V +10y\n"
                   "  quorate root certify archive \"Example Archive <archive@example.org>\"\n"
                   "  quorate root certify archive --revoke compromised -o revoked.asc");
-  CertifyParams& params = bind_command(command, chosen, run_certify, Nodes::asked);
+  CertifyParams& params = bind_command(command, chosen, run_certify, Nodes::contacted);
   add_text(command, {"NAME", "a root of purpose x509-ca, apt, git, sums or rpm"}, Need::required,
            params.name);
   add_text(command, {"USER-ID", "OpenPGP: name and mail address; needed only the first time"},
@@ -134,7 +134,7 @@ CommandResult<Exit> print(const Console& console, const PublishedChain& publishe
 void add_root_chain(CLI::App& root, Chosen& chosen) {
   CLI::App& csr = add_command(root, "csr", "Write a CSR with which a parent CA can certify a root",
                               "  quorate root csr tls -o tls.csr");
-  auto& request = bind_command(csr, chosen, run_root_csr, Nodes::asked);
+  auto& request = bind_command(csr, chosen, run_root_csr, Nodes::contacted);
   add_root_and_administrator(csr, request.name, request.administrator_key);
   add_path(csr,
            {"-o,--output", "where to write it (default: NAME.csr); - is standard output", "OUT"},
@@ -144,7 +144,7 @@ void add_root_chain(CLI::App& root, Chosen& chosen) {
   CLI::App& command =
       add_command(root, "chain", "Set the certificate of a root that is imported or has a parent",
                   "  quorate root chain tls tls.crt company-root.crt");
-  auto& arguments = bind_command(command, chosen, run_root_chain, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_root_chain, Nodes::contacted);
   add_root_and_administrator(command, arguments.name, arguments.administrator_key);
   add_positionals(command, {"FILE", "its certificate and those above it: PEM or DER, in any order"},
                   arguments.files);

@@ -299,7 +299,7 @@ void add_root_create(CLI::App& root, Chosen& chosen) {
       "  quorate root create releases --purpose file --algorithm ed25519 --threshold 2 \\\n"
       "      --members alpha,bravo,charlie\n"
       "  quorate root create ssh-users-2 --like ssh-users");
-  auto& arguments = bind_command(command, chosen, run_create, Nodes::asked, default_timeout_s);
+  auto& arguments = bind_command(command, chosen, run_create, Nodes::contacted, default_timeout_s);
   add_new_root(command, arguments,
                "ssh-user-ca, ssh-host-ca, file, access, bundle, revocation, apt, git, sums, rpm, "
                "minisign, nix, cosign or x509-ca");
@@ -320,7 +320,7 @@ void add_root_deal(CLI::App& root, Chosen& chosen) {
       root, "deal", "Make an RSA root for TLS certificates, OpenPGP or cosign, and deal its shares",
       "  quorate root deal tls --purpose x509-ca --threshold 2 --members alpha,bravo,charlie \\\n"
       "      --subject \"O=Corp Example, CN=Corp Example TLS Root 1\" --scope corp.example");
-  auto& arguments = bind_command(command, chosen, run_deal, Nodes::asked, default_timeout_s);
+  auto& arguments = bind_command(command, chosen, run_deal, Nodes::contacted, default_timeout_s);
   add_dealing(command, arguments, "x509-ca, apt, git, sums, rpm or cosign");
   add_text(command, {"--algorithm", "the size of the key", "A"}, Need::optional,
            arguments.algorithm, {"rsa-2048", "rsa-3072", "rsa-4096"});
@@ -336,7 +336,7 @@ void add_root_import(CLI::App& root, Chosen& chosen) {
       "      --certificate ca.pem --old-crl ca.crl --from ca.key",
       "Whoever kept a copy of the key can still sign alone. With --wait, the key stays in this "
       "command's memory while it waits.");
-  auto& params = bind_command(command, chosen, run_import, Nodes::asked, default_timeout_s);
+  auto& params = bind_command(command, chosen, run_import, Nodes::contacted, default_timeout_s);
   add_dealing(command, params,
               "ssh-user-ca, ssh-host-ca, file, access, apt, git, sums, rpm, minisign, nix, cosign "
               "or x509-ca");
@@ -364,7 +364,7 @@ void add_dealer(CLI::App& program, Chosen& chosen) {
   CLI::App& command =
       add_command(program, "dealer", "Deal a root's key on a machine without a network",
                   "  quorate dealer /media/stick\n  quorate dealer /media/stick --from ca.key");
-  auto& arguments = bind_command(command, chosen, run_dealer, Nodes::not_asked);
+  auto& arguments = bind_command(command, chosen, run_dealer, Nodes::not_contacted);
   add_path(command, {"FOLDER", "where the USB stick is mounted"}, Need::optional, arguments.folder);
   add_path(command, {"--from", "the private key to import (default: make a new RSA key)", "FILE"},
            Need::optional, arguments.source.file);

@@ -170,7 +170,7 @@ void add_root_refresh(CLI::App& root, Chosen& chosen) {
   CLI::App& command =
       add_command(root, "refresh", "Give the same members new shares of the same key",
                   "  quorate root refresh releases\n  quorate root refresh --due");
-  auto& arguments = bind_command(command, chosen, run_refresh, Nodes::asked, default_timeout_s);
+  auto& arguments = bind_command(command, chosen, run_refresh, Nodes::contacted, default_timeout_s);
   add_text(command, {"NAME", "the root"}, Need::optional, arguments.name);
   add_flag(command,
            {"--due",
@@ -190,7 +190,8 @@ void add_root_reshare(CLI::App& root, Chosen& chosen) {
       root, "reshare", "Change a root's members or threshold; its key stays the same",
       "  quorate root reshare releases --threshold 3 --members alpha,bravo,delta,echo,foxtrot\n"
       "  quorate root reshare --all --replace charlie=delta.card --wait");
-  auto& params = bind_command(reshare, chosen, run_any_reshare, Nodes::asked, default_timeout_s);
+  auto& params =
+      bind_command(reshare, chosen, run_any_reshare, Nodes::contacted, default_timeout_s);
   add_reshare_params(reshare, params, Need::optional);
   add_number(reshare, {"--threshold", "how many nodes must sign", "T"}, params.typed_threshold,
              {2, 64});
@@ -217,7 +218,7 @@ void add_root_reshare(CLI::App& root, Chosen& chosen) {
   CLI::App& repair =
       add_command(root, "repair", "Give all members new shares after one has lost its share",
                   "  quorate root repair releases --lost bravo");
-  auto& repaired = bind_command(repair, chosen, run_reshare, Nodes::asked, default_timeout_s);
+  auto& repaired = bind_command(repair, chosen, run_reshare, Nodes::contacted, default_timeout_s);
   add_reshare_params(repair, repaired, Need::required);
   add_list(repair,
            {"--lost", "the node without a share; members that do not answer are left out", "NODE"},
@@ -228,7 +229,7 @@ void add_root_reshare(CLI::App& root, Chosen& chosen) {
       root, "handover", "Finish a reshare: pass the old members' state to waiting members",
       "  quorate root handover releases");
   add_text(handover, {"NAME", "the root"}, Need::required,
-           bind_command(handover, chosen, run_handover, Nodes::asked, default_timeout_s).name);
+           bind_command(handover, chosen, run_handover, Nodes::contacted, default_timeout_s).name);
 }
 
 }  // namespace quorate::cli

@@ -62,7 +62,7 @@ void add_root_retire(CLI::App& root, Chosen& chosen) {
                                   "  quorate root retire releases --drill --until 4h\n"
                                   "  quorate root retire releases --until 30d\n"
                                   "  quorate root retire releases --take-back");
-  auto& arguments = bind_command(command, chosen, run_retire, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_retire, Nodes::contacted);
   add_text(command, {"NAME", "the root"}, Need::required, arguments.name);
   add_flag(command, {"--drill", "turn it off for at most a day, to see who still relies on it"},
            arguments.is_drill);

@@ -56,7 +56,7 @@ constexpr TopCommand top_commands[] = {
 // Declaring the options of every command takes longer than most commands run. So a line that begins
 // with a command gets only that one, and any other line gets all: for help, completion and
 // mistakes.
-void add_commands(CLI::App& program, Chosen& chosen, std::string_view first_word) {
+void add_commands(CLI::App& program, Chosen& chosen, std::string_view first_argument) {
   program.set_version_flag("--version", std::string(version_and_commit()));
   program.require_subcommand(1);
   program.footer(
@@ -75,7 +75,7 @@ void add_commands(CLI::App& program, Chosen& chosen, std::string_view first_word
       "written\n"
       "  3   too few nodes answered in time\n"
       "  70  an internal error");
-  const auto* const named = std::ranges::find(top_commands, first_word, &TopCommand::name);
+  const auto* const named = std::ranges::find(top_commands, first_argument, &TopCommand::name);
   for (const TopCommand& command : top_commands) {
     if (named != std::end(top_commands) && named != &command) continue;
     const std::size_t before = program.get_subcommands({}).size();

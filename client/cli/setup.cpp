@@ -132,7 +132,8 @@ void add_setup_tls(CLI::App& setup, Chosen& chosen) {
                   "  quorate setup tls --crl http://trust.corp.example/tls.crl.der",
                   "It waits until all other operators have run `quorate approve --all`. The whole "
                   "RSA key exists on this computer while it is being split.");
-  auto& arguments = bind_command(command, chosen, run_setup_tls, Nodes::asked, default_timeout_s);
+  auto& arguments =
+      bind_command(command, chosen, run_setup_tls, Nodes::contacted, default_timeout_s);
   add_domain(command, arguments.domain);
   add_tls_options(command, arguments);
   add_path(command,
@@ -145,7 +146,8 @@ void add_setup_roots(CLI::App& setup, Chosen& chosen) {
       setup, "roots", "Create the usual roots, at nodes that keep their people in local files",
       "  quorate setup roots --domain corp.example --wait\n"
       "  Meanwhile each operator runs: quorate-node accept DIR --all --key KEY");
-  auto& arguments = bind_command(command, chosen, run_setup_roots, Nodes::asked, default_timeout_s);
+  auto& arguments =
+      bind_command(command, chosen, run_setup_roots, Nodes::contacted, default_timeout_s);
   add_text(
       command,
       {"--domain", "the servers' domain, as in `quorate-node init --usual-profiles`", "DOMAIN"},
@@ -172,7 +174,7 @@ void add_setup_alerts(CLI::App& setup, Chosen& chosen) {
   CLI::App& command = add_command(
       setup, "alerts", "Write the rules and settings with which Prometheus watches the nodes",
       "  quorate setup alerts -o /etc/prometheus alpha.card bravo.card charlie.card");
-  auto& params = bind_command(command, chosen, run_setup_alerts, Nodes::asked);
+  auto& params = bind_command(command, chosen, run_setup_alerts, Nodes::contacted);
   add_positionals(command, {"CARD", "the nodes' cards (default: ask the nodes of the roster)"},
                   params.cards);
   add_path(command, {"-o,--output", "the folder to write to", "DIR"}, Need::optional,
@@ -275,7 +277,7 @@ void add_setup_timer(CLI::App& setup, Chosen& chosen) {
       "  sudo -u quorate-client quorate join timer --timer --home /var/lib/quorate-client\n"
       "  sudo quorate setup timer --from corp-public\n"
       "  Here --home is the timer's, and its default is /var/lib/quorate-client.");
-  auto& arguments = bind_command(command, chosen, run_setup_timer, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_setup_timer, Nodes::contacted);
   add_path(command,
            {"--from", "a link, a roster, or the folder that `quorate setup roots` wrote", "ROSTER"},
            arguments.from);

@@ -86,7 +86,7 @@ void add_sign(CLI::App& program, Chosen& chosen) {
       "  sums, rpm, minisign and nix have their own formats",
       "With several files, one failure does not stop the others, and the exit code is that of the "
       "first. Each file needs its own FIDO touch or ID token.");
-  const auto common = add_common(command, Nodes::asked);
+  const auto common = add_common(command, Nodes::contacted);
   const auto arguments = std::make_shared<SignArguments>();
   SignParams* const params = &arguments->params;
   add_request_params(command, *common, params->request);

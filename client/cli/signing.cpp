@@ -111,7 +111,7 @@ void add_request_params(CLI::App& command, Common& common, RequestParams& params
             "how long the request stays valid (default: 1h; up to 24h with --wait or --save, or if "
             "the home has a name; at most 7d)",
             "P"},
-           Need::optional, params.life);
+           Need::optional, params.lifetime);
   add_flag(command,
            {"--unsigned",
             "with --save: add no key signature or ID token; `quorate request sign` adds it later"},

@@ -54,7 +54,7 @@ void add_ssh_cert(CLI::App& program, Chosen& chosen) {
       "  writes ~/.ssh/id_ed25519-cert.pub, where ssh finds it",
       "Like ssh-keygen, it asks for the five usual permissions unless -O says otherwise. If an "
       "agent holds your key only with its certificate, give --key KEY-cert.pub.");
-  const auto common = add_common(command, Nodes::asked);
+  const auto common = add_common(command, Nodes::contacted);
   const auto arguments = std::make_shared<SshCertArguments>();
   add_request_params(command, *common, arguments->request);
   add_text(command,

@@ -176,7 +176,7 @@ void add_status(CLI::App& program, Chosen& chosen) {
       "  smaller ledger than before, or has forgotten an epoch that it confirmed, or if a trial "
       "shows\n"
       "  that signing, revoking or renewing would fail");
-  auto& arguments = bind_command(command, chosen, run_status, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_status, Nodes::contacted);
   add_flag(command, {"--watch", "refresh every two seconds"}, arguments.is_watching);
   add_path(command, {"--page", "also write the status as a web page", "FILE"}, arguments.page);
   add_path(command, {"--metrics", "also write the status for Prometheus", "FILE"},

@@ -135,7 +135,7 @@ CommandResult<Exit> run_trust_sign(const BundleArguments& arguments, const Commo
 
 struct RenewArguments {
   BundleParams signing;
-  std::string life;
+  std::string lifetime;
   std::vector<std::string> added;
 };
 
@@ -148,9 +148,9 @@ CommandResult<Exit> run_renew(const RenewArguments& arguments, const Common& com
                            signing.profile,
                            signing.credentials,
                            signing.to};
-  if (!arguments.life.empty()) {
-    constexpr std::uint64_t most_days = 3'660;
-    const Result<std::uint64_t> lifetime_s = parse_days(arguments.life, most_days);
+  if (!arguments.lifetime.empty()) {
+    constexpr std::uint64_t max_days = 3'660;
+    const Result<std::uint64_t> lifetime_s = parse_days(arguments.lifetime, max_days);
     if (!lifetime_s) return usage("--life: " + lifetime_s.error().message);
     params.ttl_s = *lifetime_s;
   }
@@ -199,7 +199,7 @@ void add_init(CLI::App& trust, Chosen& chosen) {
       trust, "init", "Start following trust bundles, from one whose hash you were given",
       "  quorate trust init --sha256 5f0c11d2e45b6730...\n"
       "  Somebody who already follows them gets the hash from `quorate trust show`.");
-  auto& arguments = bind_command(command, chosen, run_init, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_init, Nodes::contacted);
   add_text(command, {"--sha256", "the hash of the first bundle to trust", "HASH"}, Need::required,
            arguments.sha256);
   add_folders(command, arguments.params);
@@ -212,7 +212,7 @@ void add_update(CLI::App& trust, Chosen& chosen) {
       "  quorate trust update --to /srv/www/quorate",
       "It writes whatever is valid. Then it exits with 1 if the bundle or list is expired or "
       "invalid, with 2 if --from has neither, and with 3 if too few nodes answer.");
-  auto& params = bind_command(command, chosen, run_update, Nodes::asked);
+  auto& params = bind_command(command, chosen, run_update, Nodes::contacted);
   add_folders(command, params);
 }
 
@@ -238,7 +238,7 @@ void add_propose(CLI::App& trust, Chosen& chosen) {
       trust, "propose", "Turn a draft into the next bundle, have it signed, and publish it",
       "  quorate trust draft >trust.toml\n"
       "  quorate trust propose trust.toml");
-  auto& arguments = bind_command(command, chosen, run_propose, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_propose, Nodes::contacted);
   add_path(command, {"-o,--output", "write the bundle here instead of DRAFT.json", "OUT"},
            arguments.output);
   add_flag(command, {"--force", "overwrite the output file"}, arguments.is_forced);
@@ -252,9 +252,9 @@ void add_trust_renew(CLI::App& trust, Chosen& chosen) {
       trust, "renew", "Sign the next bundle: a copy of the last, with the roots' current members",
       "  quorate trust renew\n"
       "  quorate trust renew --add ssh-users-2");
-  auto& arguments = bind_command(command, chosen, run_renew, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_renew, Nodes::contacted);
   add_text(command, {"--life", "how long it is valid, such as 90d (default: as the last one)", "P"},
-           Need::optional, arguments.life);
+           Need::optional, arguments.lifetime);
   add_list(command, {"--add", "roots of this quorum to add to the bundle", "A,B,..."},
            Need::optional, arguments.added);
   add_bundle_signing(command, arguments.signing);
@@ -264,7 +264,7 @@ void add_trust_sign(CLI::App& trust, Chosen& chosen) {
   CLI::App& command =
       add_command(trust, "sign", "Sign a proposed bundle with the roots and keys that you have",
                   "  quorate trust sign trust.json");
-  auto& arguments = bind_command(command, chosen, run_trust_sign, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_trust_sign, Nodes::contacted);
   add_path(command, {"FILE", "the file that `quorate trust propose` wrote", "FILE"}, Need::required,
            arguments.params.file);
   add_flag(command, {"--yes", "do not ask for confirmation"}, arguments.is_confirmed);

@@ -299,7 +299,7 @@ void add_x509_cert(CLI::App& program, Chosen& chosen) {
       "  quorate x509-cert --root tls --name db.corp.example -V +90d -o db.pem\n"
       "  quorate x509-cert --root tls --csr web.csr -V +90d -o web.pem\n"
       "  quorate x509-cert --renew-in web.pem --before 30d --then 'systemctl reload nginx'");
-  const auto common = add_common(command, Nodes::asked);
+  const auto common = add_common(command, Nodes::contacted);
   const auto arguments = std::make_shared<X509Arguments>();
   add_request_params(command, *common, arguments->request);
   add_text(command,

@@ -105,8 +105,8 @@ Answer refusal_of(const std::string& code, bool wants_page) {
 
 Answer answer_of(const Error& error, Endpoint endpoint) {
   const bool is_of_a_program = endpoint == Endpoint::authzen || endpoint == Endpoint::decision;
-  const bool may_ask = error.code != Code::requester_not_allowed;
-  const unsigned status = is_of_a_program && may_ask ? 400 : 403;
+  const bool is_requester_allowed = error.code != Code::requester_not_allowed;
+  const unsigned status = is_of_a_program && is_requester_allowed ? 400 : 403;
   const std::string code(name(error.code));
   return {status, text_type, code + "\n", {{"Quorate-Reason", code}}};
 }

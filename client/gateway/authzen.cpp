@@ -34,13 +34,13 @@ std::optional<std::string> request_id(const http::Request& request) {
 }
 
 http::Answer metadata(const http::Request& request, const Config& config) {
-  const auto asker = read_question(request, Endpoint::page, config);
-  if (!asker) return answer_of(asker.error(), Endpoint::page);
+  const auto parsed_question = read_question(request, Endpoint::page, config);
+  if (!parsed_question) return answer_of(parsed_question.error(), Endpoint::page);
   if (request.method != "GET" && request.method != "HEAD") {
     return {405, "", "", {{"Allow", "GET, HEAD"}}};
   }
   const bool is_tls = request.header("x-forwarded-proto") == "https";
-  const std::string base = (is_tls ? "https://" : "http://") + asker->original->host;
+  const std::string base = (is_tls ? "https://" : "http://") + parsed_question->original->host;
   const json body = {{"policy_decision_point", base},
                      {"access_evaluation_endpoint", base + "/access/v1/evaluation"},
                      {"access_evaluations_endpoint", base + std::string(evaluations_path)}};

@@ -179,8 +179,8 @@ Authorizer::Authorizer(const Config& config, Memory& memory, Entropy& entropy)
       challenges_(draw_key(entropy)),
       tls_clients_(config.tls_roots) {}
 
-Verdict Authorizer::judge(const Question& question, const TrustState& trust_state,
-                          std::uint64_t now_s) {
+Verdict Authorizer::authorize(const Question& question, const TrustState& trust_state,
+                              std::uint64_t now_s) {
   if (question.endpoint == Endpoint::challenge) return give_challenge(now_s);
   const std::string& presented = question.shown.challenge;
   const Moment moment{trust_state, now_s, challenges_.is_open(presented, now_s) ? presented : ""};

@@ -64,8 +64,8 @@ class Authorizer {
   Authorizer(const Config& config, Memory& memory, Entropy& entropy);
 
   // Inside a batch of the memory's.
-  [[nodiscard]] Verdict judge(const Question& question, const TrustState& trust_state,
-                              std::uint64_t now_s);
+  [[nodiscard]] Verdict authorize(const Question& question, const TrustState& trust_state,
+                                  std::uint64_t now_s);
 
  private:
   struct Case;

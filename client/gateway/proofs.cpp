@@ -30,13 +30,13 @@ Result<PossessedKey> by_dpop(const Question& question, std::uint64_t now_s,
   return proof->key;
 }
 
-Result<PossessedKey> by_ssh(const Question& question, const ProofContext& asker) {
-  if (asker.challenge.empty()) {
+Result<PossessedKey> by_ssh(const Question& question, const ProofContext& proof_context) {
+  if (proof_context.challenge.empty()) {
     return fail(Code::expired,
                 "the SSH signature does not match an open challenge of this gateway");
   }
   return attestation::verify_ssh(bytes_of(question.shown.signature),
-                                 {asker.audience, asker.challenge});
+                                 {proof_context.audience, proof_context.challenge});
 }
 
 constexpr std::string_view what_for = "quorate-gateway challenge 1\n";
@@ -89,8 +89,8 @@ Result<PossessedKey> Certificates::key_of(const std::string& forwarded) {
   return key;
 }
 
-Proofs prove(const Question& question, const ProofContext& asker, Certificates& certificates,
-             std::uint64_t now_s) {
+Proofs prove(const Question& question, const ProofContext& proof_context,
+             Certificates& certificates, std::uint64_t now_s) {
   Proofs proofs;
   const auto add = [&proofs](Result<PossessedKey> key) {
     if (key) {
@@ -100,7 +100,7 @@ Proofs prove(const Question& question, const ProofContext& asker, Certificates& 
     }
   };
   if (!question.shown.dpop.empty()) add(by_dpop(question, now_s, proofs.dpop));
-  if (!question.shown.signature.empty()) add(by_ssh(question, asker));
+  if (!question.shown.signature.empty()) add(by_ssh(question, proof_context));
   if (!question.shown.certificate.empty()) {
     add(certificates.key_of(question.shown.certificate));
   }

@@ -51,8 +51,8 @@ struct ProofContext {
   std::string challenge;  // the open one that the question came with; empty: none
 };
 
-Proofs prove(const Question& question, const ProofContext& asker, Certificates& certificates,
-             std::uint64_t now_s);
+Proofs prove(const Question& question, const ProofContext& proof_context,
+             Certificates& certificates, std::uint64_t now_s);
 
 // Texts that this gateway gives out and wants back once: for `nonce` in a statement, and for SSH
 // keys to sign.

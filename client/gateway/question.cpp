@@ -24,7 +24,7 @@ struct Position {
   Endpoint endpoint;
   std::string_view name;
 };
-constexpr std::array places = {
+constexpr std::array endpoint_routes = {
     Position{"/v1/forward", Endpoint::forward, "forward"},
     Position{"/v1/nginx", Endpoint::nginx, "nginx"},
     Position{ingress_prefix, Endpoint::ingress_nginx, "ingress_nginx"},
@@ -337,7 +337,7 @@ Status read_program_question(const http::Request& request, Question& question) {
 }  // namespace
 
 std::string_view name(Endpoint endpoint) {
-  return std::find_if(places.begin(), places.end(),
+  return std::find_if(endpoint_routes.begin(), endpoint_routes.end(),
                       [&](const Position& position) { return position.endpoint == endpoint; })
       ->name;
 }
@@ -350,9 +350,9 @@ std::optional<Endpoint> endpoint_at(std::string_view path) {
   if (path.starts_with(ingress_prefix) && path.substr(ingress_prefix.size()).starts_with('/')) {
     return Endpoint::ingress_nginx;
   }
-  const auto found = std::find_if(places.begin(), places.end(),
+  const auto found = std::find_if(endpoint_routes.begin(), endpoint_routes.end(),
                                   [&](const Position& position) { return position.path == path; });
-  return found == places.end() ? std::nullopt : std::optional(found->endpoint);
+  return found == endpoint_routes.end() ? std::nullopt : std::optional(found->endpoint);
 }
 
 Result<OriginalRequest> OriginalRequest::of(std::string method, std::string_view url) {

@@ -375,23 +375,23 @@ Result<Route> read_route(Section& section, std::vector<std::string>& notes) {
 
 // Which route decides, and when none does, though one fits.
 
-bool Route::fits(std::string_view method, std::string_view asked_host,
-                 std::string_view asked_path) const {
-  if (!is_for_host(*this, asked_host)) return false;
+bool Route::fits(std::string_view method, std::string_view request_host,
+                 std::string_view request_path) const {
+  if (!is_for_host(*this, request_host)) return false;
   if (!methods.empty() && std::find(methods.begin(), methods.end(), method) == methods.end()) {
     return false;
   }
-  if (asked_path == path) return true;
-  return reach == Reach::all_below && asked_path.size() > path.size() &&
-         asked_path.starts_with(path) && asked_path[path.size()] == '/';
+  if (request_path == path) return true;
+  return reach == Reach::all_below && request_path.size() > path.size() &&
+         request_path.starts_with(path) && request_path[path.size()] == '/';
 }
 
-bool Route::nearly_fits(std::string_view asked_host, std::string_view asked_path) const {
-  if (!is_for_host(*this, asked_host)) return false;
+bool Route::nearly_fits(std::string_view request_host, std::string_view request_path) const {
+  if (!is_for_host(*this, request_host)) return false;
   const std::string_view route_path = without_last_slash(path);
-  return is_same_text(without_last_slash(asked_path), route_path) ||
-         has_an_ending(asked_path, route_path) ||
-         (reach == Reach::all_below && is_below(asked_path, route_path));
+  return is_same_text(without_last_slash(request_path), route_path) ||
+         has_an_ending(request_path, route_path) ||
+         (reach == Reach::all_below && is_below(request_path, route_path));
 }
 
 std::string Route::pattern() const {
@@ -442,9 +442,9 @@ std::vector<const Route*> protected_routes(const std::vector<Route>& routes,
 }
 
 std::vector<std::string> notes_on(const std::vector<Route>& routes, const std::string& file) {
-  constexpr std::size_t most_compared = 500;  // each is tried against all others
-  if (routes.size() > most_compared) {
-    return {file + ": with more than " + std::to_string(most_compared) +
+  constexpr std::size_t max_compared = 500;  // each is tried against all others
+  if (routes.size() > max_compared) {
+    return {file + ": with more than " + std::to_string(max_compared) +
             " routes, they are not checked for one that hides another"};
   }
   std::vector<std::string> notes;

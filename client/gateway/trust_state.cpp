@@ -12,11 +12,11 @@ using attestation::Policy;
 
 namespace {
 
-Result<TrustKeeper::Taken> take_list(attestation::StoredLists& lists,
-                                     const attestation::Envelope& envelope) {
+Result<TrustTracker::Taken> take_list(attestation::StoredLists& lists,
+                                      const attestation::Envelope& envelope) {
   QUORATE_TRY(const auto outcome, lists.take(envelope));
-  return outcome == attestation::StoredLists::Taken::newest ? TrustKeeper::Taken::news
-                                                            : TrustKeeper::Taken::nothing;
+  return outcome == attestation::StoredLists::Taken::newest ? TrustTracker::Taken::newer
+                                                            : TrustTracker::Taken::nothing;
 }
 
 bool is_of(const statement::BatchName& name, const std::vector<ssh::PublicKey>& roots) {
@@ -24,14 +24,14 @@ bool is_of(const statement::BatchName& name, const std::vector<ssh::PublicKey>& 
       roots, [&](const ssh::PublicKey& key) { return statement::root_id_of(key) == name.root_id; });
 }
 
-attestation::Fact<KnownBundles> known_bundles(const Config& config, const TrustKeeper* trust) {
+attestation::Fact<KnownBundles> known_bundles(const Config& config, const TrustTracker* trust) {
   if (!config.needs_bundle) return attestation::NotRequired{};
   if (trust == nullptr || trust->chain().links().empty()) return attestation::Unknown{};
   return trust->chain().recent();
 }
 
 Result<Policy> load_policy(const Config& config, const PolicySource& source,
-                           const TrustKeeper* trust) {
+                           const TrustTracker* trust) {
   QUORATE_TRY(const bool needs_bundle, Policy::needs_bundle(source.text, source.file));
   if (!needs_bundle) return Policy::load(source.text, source.file, source.read);
   if (!config.needs_bundle) {
@@ -53,7 +53,7 @@ bool BatchedCertificates::names(std::string_view entry, std::uint64_t now_s) con
   return ends.on_newest > 0 || now_s < ends.until;
 }
 
-Result<TrustKeeper::Taken> TrustKeeper::take(Kind kind, std::string_view text) {
+Result<TrustTracker::Taken> TrustTracker::take(Kind kind, std::string_view text) {
   if (kind == Kind::bundle) return take_bundle(text);
   if (!lists_) {
     return fail(Code::configuration,
@@ -62,21 +62,21 @@ Result<TrustKeeper::Taken> TrustKeeper::take(Kind kind, std::string_view text) {
   }
   QUORATE_TRY(const attestation::Envelope envelope,
               attestation::parse_envelope(bytes_of(text), attestation::revocation_form));
-  return take_list(lists_->held, envelope);
+  return take_list(lists_->stored_lists, envelope);
 }
 
-Result<TrustKeeper::Taken> TrustKeeper::take_again(Kind kind, std::string_view text) {
+Result<TrustTracker::Taken> TrustTracker::take_again(Kind kind, std::string_view text) {
   Result<Taken> outcome = take(kind, text);
   if (outcome || kind == Kind::bundle) return outcome;
   QUORATE_TRY(const attestation::Envelope envelope,
               attestation::parse_envelope(bytes_of(text), attestation::revocation_form));
   for (Lists& former : former_) {
-    if (const auto again = take_list(former.held, envelope)) return again;
+    if (const auto again = take_list(former.stored_lists, envelope)) return again;
   }
   return outcome;
 }
 
-Result<TrustKeeper::Taken> TrustKeeper::take_bundle(std::string_view text) {
+Result<TrustTracker::Taken> TrustTracker::take_bundle(std::string_view text) {
   QUORATE_TRY(const attestation::Envelope envelope,
               attestation::parse_envelope(bytes_of(text), attestation::bundle_form));
   QUORATE_TRY(const auto outcome, chain_.take(envelope));
@@ -87,12 +87,12 @@ Result<TrustKeeper::Taken> TrustKeeper::take_bundle(std::string_view text) {
     return fail(Code::malformed, "the trust bundle names no root for its revocation list");
   }
   follow(*root, bundle.revocation_list);
-  return Taken::news;
+  return Taken::newer;
 }
 
 // A list of the same root must not go back, whatever bundles come, and though another root's
 // counted in between.
-void TrustKeeper::follow(const statement::TrustRoot& root, const std::string& list) {
+void TrustTracker::follow(const statement::TrustRoot& root, const std::string& list) {
   if (lists_ && lists_->are_by(*root.key, list)) return;
   if (lists_) former_.push_back(*std::move(lists_));
   const auto known = std::ranges::find_if(
@@ -105,22 +105,22 @@ void TrustKeeper::follow(const statement::TrustRoot& root, const std::string& li
   }
 }
 
-std::vector<statement::RevocationEntry> TrustKeeper::former_entries() const {
+std::vector<statement::RevocationEntry> TrustTracker::former_entries() const {
   std::vector<statement::RevocationEntry> out;
   for (const Lists& former : former_) {
-    for (const statement::RevocationContents& list : former.held.contents()) {
+    for (const statement::RevocationContents& list : former.stored_lists.contents()) {
       out.insert(out.end(), list.entries.begin(), list.entries.end());
     }
   }
   return out;
 }
 
-std::vector<TrustKeeper::NamedBatch> TrustKeeper::named_batches() const {
+std::vector<TrustTracker::NamedBatch> TrustTracker::named_batches() const {
   using Age = statement::Entries::Age;
   std::vector<NamedBatch> out;
   if (!lists_) return out;
   std::uint64_t issued_s = 0;
-  for (const statement::RevocationContents& list : lists_->held.contents()) {
+  for (const statement::RevocationContents& list : lists_->stored_lists.contents()) {
     issued_s = list.issued;
     for (const statement::RevocationEntry& entry : list.entries) {
       if (const auto name = batch_in(entry)) out.push_back({*name, entry, Age::newest});
@@ -134,7 +134,7 @@ std::vector<TrustKeeper::NamedBatch> TrustKeeper::named_batches() const {
   return out;
 }
 
-Result<TrustKeeper::Taken> TrustKeeper::take_batch(ByteView bytes) {
+Result<TrustTracker::Taken> TrustTracker::take_batch(ByteView bytes) {
   std::map<statement::Hash, statement::RootId> named;
   for (const NamedBatch& batch : named_batches())
     named.emplace(batch.name.hash, batch.name.root_id);
@@ -147,10 +147,10 @@ Result<TrustKeeper::Taken> TrustKeeper::take_batch(ByteView bytes) {
                 "the batch belongs to a different root than the revocation list says");
   std::erase_if(batches_, [&](const auto& entry) { return !named.contains(entry.first); });
   batches_.emplace(hash, std::make_shared<const statement::Batch>(std::move(batch)));
-  return Taken::news;
+  return Taken::newer;
 }
 
-std::vector<statement::BatchName> TrustKeeper::lacking_batches(
+std::vector<statement::BatchName> TrustTracker::lacking_batches(
     const std::vector<ssh::PublicKey>& roots) const {
   std::vector<statement::BatchName> out;
   for (const NamedBatch& batch : named_batches()) {
@@ -159,7 +159,7 @@ std::vector<statement::BatchName> TrustKeeper::lacking_batches(
   return out;
 }
 
-BatchedCertificates TrustKeeper::batched(const std::vector<ssh::PublicKey>& roots) const {
+BatchedCertificates TrustTracker::batched(const std::vector<ssh::PublicKey>& roots) const {
   BatchedCertificates out;
   for (const NamedBatch& batch : named_batches()) out.entries.add(batch.entry, batches_, batch.age);
   for (const statement::BatchName& name : lacking_batches(roots))
@@ -169,7 +169,7 @@ BatchedCertificates TrustKeeper::batched(const std::vector<ssh::PublicKey>& root
 
 Result<std::shared_ptr<const TrustState>> TrustState::of(const Config& config,
                                                          const PolicySource& source,
-                                                         const TrustKeeper* trust,
+                                                         const TrustTracker* trust,
                                                          const Confirmation& confirmation) {
   if (trust != nullptr && trust->chain().split()) {
     return fail(Code::equivocation,

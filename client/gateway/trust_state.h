@@ -37,15 +37,15 @@ struct BatchedCertificates {
 
 // The bundles and lists that this gateway took, which never go back
 // (docs/protocol/lists-and-bundles.md).
-class TrustKeeper {
+class TrustTracker {
  public:
   enum class Kind { bundle, list };
   enum class Taken {
     nothing,  // it was known
-    news,     // and must be kept
+    newer,    // and must be kept
   };
 
-  explicit TrustKeeper(const encoding::Hash& first) : chain_(first) {}
+  explicit TrustTracker(const encoding::Hash& first) : chain_(first) {}
 
   // The errors of TrustChain::take() and StoredLists::take(); `configuration` for a list before
   // there is a bundle that says whose list counts. What was known before stays known.
@@ -59,7 +59,7 @@ class TrustKeeper {
 
   const attestation::TrustChain& chain() const { return chain_; }
   // nullptr before there is a bundle.
-  const attestation::StoredLists* lists() const { return lists_ ? &lists_->held : nullptr; }
+  const attestation::StoredLists* lists() const { return lists_ ? &lists_->stored_lists : nullptr; }
   // Who stood on the newest list of each root before that one.
   std::vector<statement::RevocationEntry> former_entries() const;
   // Of these X.509 roots, by the newest list and by those of former roots.
@@ -71,7 +71,7 @@ class TrustKeeper {
   struct Lists {
     ssh::PublicKey key;
     std::string name;
-    attestation::StoredLists held;
+    attestation::StoredLists stored_lists;
 
     bool are_by(const ssh::PublicKey& signer, const std::string& list) const {
       return key == signer && name == list;
@@ -121,7 +121,7 @@ struct TrustState {
   // nothing that rests on it may be used, nor what was known before.
   static Result<std::shared_ptr<const TrustState>> of(const Config& config,
                                                       const PolicySource& policy,
-                                                      const TrustKeeper* trust,
+                                                      const TrustTracker* trust,
                                                       const Confirmation& confirmation = {});
 
   // When the door shuts if nothing new is learned; the largest number if never.

@@ -112,7 +112,7 @@ Result<std::string> line_for(const DefaultRow& row, const std::string& value) {
 Result<std::string> with_change(const std::string& text, const DefaultChange& change) {
   const DefaultRow* const row = find_default(change.key);
   if (row == nullptr) {
-    settings::Words keys;
+    settings::NameList keys;
     for (const DefaultRow& default_row : default_rows) keys.push_back(default_row.key);
     return fail(Code::usage, "there is no default called " + utf8::printable(change.key) +
                                  settings::did_you_mean(change.key, keys));

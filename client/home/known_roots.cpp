@@ -221,24 +221,24 @@ Result<ceremony::SignedTranscript> KnownRoots::certificate(
 
 Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster& roster,
                                             const std::vector<Described>& descriptions) {
-  std::map<Bytes, std::set<ed25519::Point>> witnesses;
+  std::map<Bytes, std::set<ed25519::Point>> reporters;
   for (const Described& described : descriptions) {
     if (roster.find(described.identity) == nullptr) continue;
     for (const Bytes& bytes : described.records) {
       // Points are dear: only those of this root are decoded, and each record once.
       if (ceremony::root_name(bytes) != name) continue;
-      if (!witnesses.contains(bytes) && !ceremony::decode_epoch_record(bytes)) continue;
-      witnesses[bytes].insert(described.identity);
+      if (!reporters.contains(bytes) && !ceremony::decode_epoch_record(bytes)) continue;
+      reporters[bytes].insert(described.identity);
     }
   }
-  if (witnesses.empty()) {
+  if (reporters.empty()) {
     return fail(Code::unknown_root,
                 "no node that answered knows a root called " + std::string(name));
   }
   std::vector<ceremony::EpochRecord> agreed;
   std::set<ByteArray<32>> keys;
   std::string counts;
-  for (const auto& [bytes, identities] : witnesses) {
+  for (const auto& [bytes, identities] : reporters) {
     QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(bytes));
     // The record names its own threshold, and liars would name a small one. So most of the roster
     // must vouch, too: those whom we chose to know.

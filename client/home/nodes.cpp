@@ -98,14 +98,14 @@ Nodes::Answers Nodes::call(std::span<const Node> targets, const v1::Ask& call) {
   return all;
 }
 
-std::vector<Result<TrustDocument>> Nodes::held(std::span<const Node> targets,
-                                               const TrustDocumentQuery& wanted) {
+std::vector<Result<TrustDocument>> Nodes::fetch_document(std::span<const Node> targets,
+                                                         const TrustDocumentQuery& wanted) {
   v1::Ask message;
   v1::Held& query = *message.mutable_held();
   query.set_type(wanted.type);
   query.set_root(wire::field(wanted.root));
   query.set_number(wanted.number);
-  query.set_place(wanted.place);
+  query.set_place(wanted.document_index);
   std::vector<Result<TrustDocument>> out;
   for (const auto& answer : call(targets, message)) out.push_back(holding_in(answer, wanted));
   return out;
@@ -218,12 +218,12 @@ const NodeSnapshot* QuorumSnapshot::find(const ed25519::Point& identity) const {
 }
 
 bool QuorumSnapshot::is_retired(const ceremony::EpochRecord& record) const {
-  const auto says_so = [&](const ceremony::Member& member) {
+  const auto reports_retired = [&](const ceremony::Member& member) {
     const NodeSnapshot* snapshot = find(member.identity);
     const RootAtNode* root = snapshot == nullptr ? nullptr : snapshot->root(record.root_id());
     return root != nullptr && root->state == wire::RootState::retired;
   };
-  const auto retired = std::ranges::count_if(record.members.members, says_so);
+  const auto retired = std::ranges::count_if(record.members.members, reports_retired);
   return retired >= record.members.threshold &&
          std::ssize(record.members.members) - retired < record.members.threshold;
 }

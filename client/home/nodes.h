@@ -56,8 +56,8 @@ class Nodes {  // NOLINT(cppcoreguidelines-special-member-functions): its heirs 
   virtual std::vector<Node> all() const = 0;
   void pass_over_silent(const Nodes& other) { silent_ = other.silent_; }
 
-  std::vector<Result<TrustDocument>> held(std::span<const Node> targets,
-                                          const TrustDocumentQuery& wanted);
+  std::vector<Result<TrustDocument>> fetch_document(std::span<const Node> targets,
+                                                    const TrustDocumentQuery& wanted);
   // The number of the newest that each holds now.
   std::vector<Result<std::uint64_t>> publish(std::span<const Node> targets,
                                              const attestation::Envelope& envelope);

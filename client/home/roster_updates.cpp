@@ -76,12 +76,12 @@ void count_votes(const home::Roster& before, const RosterEvidence& evidence,
         });
     if (is_threshold_of(record, retiring)) continue;
     add_members(record, needed);
-    const std::set<Point> witnesses =
+    const std::set<Point> reporters =
         describing(evidence.heard, [&](const NodeRosterView::Root& root) {
           return !root.is_retired && root.record == record;
         });
     // Coming back gives the vote back, so it takes the same majority as leaving.
-    if (!is_threshold_of(record, witnesses) || !before.is_majority(witnesses)) continue;
+    if (!is_threshold_of(record, reporters) || !before.is_majority(reporters)) continue;
     for (const ceremony::Member& member : record.members.members) {
       learned.retired.erase(member.identity);
       const home::Learned::Entry* const entry = learned.find(member.identity);

@@ -265,7 +265,7 @@ Result<TrustStore::Taken> TrustStore::take_bundle(const Envelope& envelope) {
 }
 
 Status TrustStore::keep_split() const {
-  QUORATE_CHECK(write_envelope(split_file(1), chain_->split()->one));
+  QUORATE_CHECK(write_envelope(split_file(1), chain_->split()->first));
   return write_envelope(split_file(2), chain_->split()->other);
 }
 

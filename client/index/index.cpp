@@ -169,7 +169,7 @@ Result<audit::Hash> Index::hash_texts_before(std::uint64_t end) const {
 }
 
 Result<Index> Index::load(const audit::LedgerCopy& ledger_copy) {
-  if (ledger_copy.mark().held.frontier.size() > UINT32_MAX)
+  if (ledger_copy.mark().position.frontier.size() > UINT32_MAX)
     return fail(Code::too_large, "the ledger has more records than an index can hold (2^32 - 1)");
   QUORATE_TRY(home::FileReader leaves, home::FileReader::open(ledger_copy.leaves_file(), 0));
   Index index(ledger_copy, std::move(leaves));
@@ -187,7 +187,7 @@ Result<Index> Index::load(const audit::LedgerCopy& ledger_copy) {
     const IndexHead& head = file->head();
     const bool fits = head.begin == reached.size() && head.root_before == reached.root() &&
                       head.begin < head.end &&
-                      head.end <= ledger_copy.mark().held.frontier.size() &&
+                      head.end <= ledger_copy.mark().position.frontier.size() &&
                       head.texts_size <= index.texts_size_;
     if (!fits) return index;
     QUORATE_TRY(const audit::Hash tail, index.hash_texts_before(head.texts_size));
@@ -223,8 +223,8 @@ Status Index::write_part(const audit::LedgerCopy& ledger_copy,
   IndexHead head = index.last_head();
   index.files_.clear();  // a part is not merged with files that it does not own
   if (begin) {
-    head.end = begin->held.frontier.size();
-    std::ranges::copy(begin->held.frontier.subtrees(), head.subtrees.begin());
+    head.end = begin->position.frontier.size();
+    std::ranges::copy(begin->position.frontier.subtrees(), head.subtrees.begin());
     head.leaves_end = begin->leaves_bytes;
     head.later_texts = begin->texts_bytes;
   }
@@ -233,7 +233,7 @@ Status Index::write_part(const audit::LedgerCopy& ledger_copy,
 
 Status Index::extend(IndexHead head, const audit::Path& folder, const Progress& progress,
                      std::size_t rows_per_file) {
-  const audit::Frontier& wanted = ledger_copy_->mark().held.frontier;
+  const audit::Frontier& wanted = ledger_copy_->mark().position.frontier;
   QUORATE_TRY(Builder builder, Builder::after(*this, head));
   QUORATE_TRY(audit::Frontier frontier, frontier_at_end(head));
   QUORATE_TRY(audit::Leaves leaves, ledger_copy_->leaves(head.end, head.leaves_end));

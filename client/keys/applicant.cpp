@@ -71,7 +71,7 @@ Status check_losses(const DeclaredFields& fields, const CertificateOptions& opti
 }
 
 Status take_csr(const Csr& csr, const CertificateOptions& options, Applicant& out) {
-  const DeclaredFields& fields = csr.said;
+  const DeclaredFields& fields = csr.declared_fields;
   QUORATE_CHECK(check_losses(fields, options));
   out.holder.key = csr.key;
   if (options.keeps_subject) {
@@ -282,7 +282,7 @@ Result<Leaf> succeeding_leaf(Holder holder, const DeclaredFields& fields, const 
   return leaf;
 }
 
-// Adds to `said.lost` what an issuing CA of ours can't do.
+// Adds to `declared_fields.lost` what an issuing CA of ours can't do.
 Result<IssuingCa> succeeding_ca(Holder holder, X509* old, DeclaredFields& fields,
                                 const Validity& validity, const Changes& changes) {
   QUORATE_TRY(Constraints constraints, constraints_of(old));

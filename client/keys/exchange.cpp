@@ -13,20 +13,20 @@
 namespace quorate::keys {
 namespace {
 
-constexpr std::size_t words_limit = 16'384;
+constexpr std::size_t max_reader_text_size = 16'384;
 constexpr std::uint32_t no_error = 0;
 
 Status send_error(int pipe, const Error& error) {
   return write_whole(pipe, ssh::Writer()
                                .u32(static_cast<std::uint32_t>(error.code))
-                               .text(error.message.substr(0, words_limit))
+                               .text(error.message.substr(0, max_reader_text_size))
                                .bytes());
 }
 
 Status receive_error(ssh::Reader& in) {
   QUORATE_TRY(const std::uint32_t code, in.u32("the reader's answer"));
   if (code == no_error) return Done{};
-  QUORATE_TRY(const ByteView message, in.string(words_limit, "the reader's message"));
+  QUORATE_TRY(const ByteView message, in.string(max_reader_text_size, "the reader's message"));
   return fail(static_cast<Code>(code), std::string(text_of(message)));
 }
 
@@ -76,11 +76,11 @@ Status send_answer(int pipe, const Result<Key>& answer) {
 }
 
 Result<Key> receive_answer(int pipe) {
-  QUORATE_TRY(const Wiped bytes, read_up_to(pipe, 2 * words_limit + 2 * size_limit));
+  QUORATE_TRY(const Wiped bytes, read_up_to(pipe, 2 * max_reader_text_size + 2 * size_limit));
   ssh::Reader in(bytes.expose());
   QUORATE_CHECK(receive_error(in));
-  QUORATE_TRY(std::string format, in.text(words_limit, "the key's format"));
-  QUORATE_TRY(std::string name, in.text(words_limit, "the key's name"));
+  QUORATE_TRY(std::string format, in.text(max_reader_text_size, "the key's format"));
+  QUORATE_TRY(std::string name, in.text(max_reader_text_size, "the key's name"));
   QUORATE_TRY(const std::uint8_t others, in.u8("whether there are other keys"));
   QUORATE_TRY(const ByteView public_file, in.string(2 * size_limit, "the public key"));
   QUORATE_TRY(const ByteView sent, in.raw(32, "the seed"));
@@ -99,7 +99,7 @@ Status send_rsa_answer(int pipe, const Result<Wiped>& numbers) {
 }
 
 Result<std::optional<rsa::PrivateKey>> receive_rsa_answer(int pipe) {
-  QUORATE_TRY(const Wiped bytes, read_up_to(pipe, 2 * words_limit));
+  QUORATE_TRY(const Wiped bytes, read_up_to(pipe, 2 * max_reader_text_size));
   ssh::Reader in(bytes.expose());
   QUORATE_CHECK(receive_error(in));
   if (in.finish("the reader's answer")) return std::nullopt;
@@ -117,10 +117,10 @@ Status send_openpgp_answer(int pipe, const Result<OpenPgpNumbers>& answer) {
 }
 
 Result<std::optional<OpenPgpRsaKey>> receive_openpgp_answer(int pipe) {
-  QUORATE_TRY(const Wiped bytes, read_up_to(pipe, 2 * words_limit + 2 * size_limit));
+  QUORATE_TRY(const Wiped bytes, read_up_to(pipe, 2 * max_reader_text_size + 2 * size_limit));
   ssh::Reader in(bytes.expose());
   QUORATE_CHECK(receive_error(in));
-  QUORATE_TRY(std::string name, in.text(words_limit, "the key's name"));
+  QUORATE_TRY(std::string name, in.text(max_reader_text_size, "the key's name"));
   QUORATE_TRY(const std::uint8_t others, in.u8("whether there are other keys"));
   QUORATE_TRY(const ByteView public_file, in.string(2 * size_limit, "the public key"));
   if (in.finish("the reader's answer")) return std::nullopt;

@@ -27,7 +27,7 @@ class Certificates::Selection {
       if (!candidate.claims.empty()) all_.push_back(std::move(candidate));
     }
     for (const Candidate& candidate : all_) {
-      index(*candidate.one);
+      index(*candidate.certificate);
       note_sharing(candidate);
     }
     QUORATE_CHECK(read_.each_brief([this](const Id& id, const Certificate& certificate) {
@@ -38,15 +38,16 @@ class Certificates::Selection {
       note_hidden(other);
     }));
     for (Candidate& candidate : all_) {
-      if (is_living(candidate) && !candidate.one->is_roots_own) decide(candidate);
+      if (is_living(candidate) && !candidate.certificate->is_roots_own) decide(candidate);
     }
     bound_single_ledgers();
     write_entries();
     for (const auto& [document, end_s] : read_.accesses_) {
       // The entry's end is based on the statement's expiry, and the current time only caps it.
       // Otherwise an approver who repeats the search later would find the entry too short.
-      const std::uint64_t until = std::min(end_s, read_.now_s_ + 2 * statement::longest_life_s) +
-                                  statement::longest_access_s + clock_tolerance_s;
+      const std::uint64_t until =
+          std::min(end_s, read_.now_s_ + 2 * statement::max_request_lifetime_s) +
+          statement::longest_access_s + clock_tolerance_s;
       out_.found.certificates.push_back({RevocationType::request, until, to_hex(document)});
     }
     if (read_.accesses_.size() == max_accesses)
@@ -61,7 +62,7 @@ class Certificates::Selection {
  private:
   struct Candidate {
     const Id* id;
-    const Certificate* one;
+    const Certificate* certificate;
     std::vector<const Claim*> claims;
     // A certificate that is `left` gets no entry. Both `entered` and `certain` get one, but only
     // `certain` goes into `Entries::certain`.
@@ -88,7 +89,7 @@ class Certificates::Selection {
     std::vector<const Claim*> claims;
     for (const Claim& claim : certificate.claims) {
       const Coverage::Epoch* epoch = coverage_.find(id.root_id, claim.epoch);
-      if (epoch == nullptr || epoch->side.find(claim.by->identity) != nullptr)
+      if (epoch == nullptr || epoch->member_set.find(claim.by->identity) != nullptr)
         claims.push_back(&claim);
     }
     return claims;
@@ -97,7 +98,7 @@ class Certificates::Selection {
   // Returns ROOT:SERIAL with the root's name. The candidate's `entry` must not be empty.
   std::string as_typed(const Candidate& candidate) const {
     return read_.root_names_.at(candidate.id->root_id) +
-           candidate.one->entry.substr(candidate.one->entry.rfind(':'));
+           candidate.certificate->entry.substr(candidate.certificate->entry.rfind(':'));
   }
 
   static std::string about(const Candidate& candidate) {
@@ -105,13 +106,15 @@ class Certificates::Selection {
     for (const Claim* claim : candidate.claims) {
       if (claim->names != Claim::Names::erased) persons.insert(claim->person);
     }
-    const std::string& names = candidate.one->names;
+    const std::string& names = candidate.certificate->names;
     return "requested by " +
            (persons.empty() ? "a name that was erased" : joined(persons, " or ")) +
            (names.empty() ? "" : ", for " + names);
   }
 
-  bool is_living(const Candidate& candidate) const { return candidate.one->until > read_.now_s_; }
+  bool is_living(const Candidate& candidate) const {
+    return candidate.certificate->until > read_.now_s_;
+  }
 
   // Returns the ledgers that approved the certificate. If `names` is given, only claims of that
   // type count.
@@ -137,7 +140,8 @@ class Certificates::Selection {
     return std::ranges::any_of(candidate.claims, [&](const Claim* claim) {
       const Coverage::Epoch* epoch = coverage_.deciding(candidate.id->root_id, claim->epoch);
       if (epoch == nullptr) return ledgers > 1;
-      return ledgers + (unread == Unread::approved ? epoch->unread : 0) >= epoch->side.threshold;
+      return ledgers + (unread == Unread::approved ? epoch->unread : 0) >=
+             epoch->member_set.threshold;
     });
   }
 
@@ -154,7 +158,7 @@ class Certificates::Selection {
   // Updates the root's latest expiry. For SSH, it also counts the use of a registered serial, and
   // marks a registered key as shared if this certificate may be somebody else's.
   void note_sharing(const Candidate& candidate) {
-    const Certificate& certificate = *candidate.one;
+    const Certificate& certificate = *candidate.certificate;
     if (is_living(candidate) && !certificate.is_roots_own) {
       std::uint64_t& last_end = out_.remarks.last_ends[candidate.id->root_id];
       last_end = std::max(last_end, certificate.until - clock_tolerance_s);
@@ -169,9 +173,9 @@ class Certificates::Selection {
   }
 
   void note_same_key(const Candidate& candidate) {
-    if (is_x509(candidate.one->kind) && named_keys_.contains(candidate.one->key) &&
+    if (is_x509(candidate.certificate->kind) && named_keys_.contains(candidate.certificate->key) &&
         is_living(candidate) && candidate.fate == Fate::left &&
-        !read_.serials_.contains(candidate.one->entry)) {
+        !read_.serials_.contains(candidate.certificate->entry)) {
       of_same_keys_.emplace(*candidate.id, as_typed(candidate));
     }
   }
@@ -188,11 +192,12 @@ class Certificates::Selection {
   // Leaves the certificate valid and, if its serial is known, reports it as in doubt.
   void doubt(Candidate& candidate) {
     candidate.fate = Fate::left;
-    if (candidate.one->entry.empty()) return;
+    if (candidate.certificate->entry.empty()) return;
     UncertainMatch doubtful{
         as_typed(candidate),
         {},
-        {candidate.one->type, candidate.one->until - clock_tolerance_s, candidate.one->entry}};
+        {candidate.certificate->type, candidate.certificate->until - clock_tolerance_s,
+         candidate.certificate->entry}};
     for (const Claim* claim : candidate.claims) {
       if (claim->names == Claim::Names::revoked || !doubtful.ledgers.contains(claim->by->node))
         doubtful.ledgers[claim->by->node] =
@@ -208,7 +213,7 @@ class Certificates::Selection {
 
   // Decides about a certificate that at least one ledger attributes to a revoked person.
   void decide_by_owner(Candidate& candidate) {
-    const Certificate& certificate = *candidate.one;
+    const Certificate& certificate = *candidate.certificate;
     const std::set<const PeopleSource*> accusers = ledgers_of(candidate, Claim::Names::revoked);
     const Ownership ownership =
         resolve_ownership({candidate.id->root_id, candidate.claims, certificate.statement},
@@ -229,7 +234,7 @@ class Certificates::Selection {
   }
 
   void decide(Candidate& candidate) {
-    const Certificate& certificate = *candidate.one;
+    const Certificate& certificate = *candidate.certificate;
     const bool is_for_revoked_key = read_.keys_.contains(certificate.key);
     // listed by the caller
     if (is_x509(certificate.kind) && read_.serials_.contains(certificate.entry)) return;
@@ -264,7 +269,7 @@ class Certificates::Selection {
     }
     for (auto& [node, candidates] : by_sole_source) {
       std::ranges::stable_sort(candidates, [&](const Candidate* left, const Candidate* right) {
-        return left->one->until > right->one->until;
+        return left->certificate->until > right->certificate->until;
       });
       for (std::size_t i = entries_of_one_ledger; i < candidates.size(); ++i) doubt(*candidates[i]);
     }
@@ -274,9 +279,9 @@ class Certificates::Selection {
   // person who is not being revoked.
   bool is_only_theirs(const std::string& key) const {
     bool is_known = false;
-    for (const auto& [identity, witness] : sources_) {
-      is_known |= witness.policy.is_complete();
-      for (const std::string& holder : witness.policy.holders(key)) {
+    for (const auto& [identity, people_source] : sources_) {
+      is_known |= people_source.policy.is_complete();
+      for (const std::string& holder : people_source.policy.holders(key)) {
         if (!read_.people_.contains(holder)) return false;
       }
     }
@@ -287,8 +292,8 @@ class Certificates::Selection {
   // entry revokes every certificate for the key, so the key must provably be the person's and
   // nobody else's.
   const Key* key_in_place_of(const Candidate& candidate) const {
-    const auto key = keys_.find(candidate.one->key);
-    if (is_x509(candidate.one->kind) || !candidate.is_proven_theirs || key == keys_.end())
+    const auto key = keys_.find(candidate.certificate->key);
+    if (is_x509(candidate.certificate->kind) || !candidate.is_proven_theirs || key == keys_.end())
       return nullptr;
     const bool stands_for_many = key->second.certificates > certificates_of_a_key &&
                                  key->second.is_held && !key->second.is_shared &&
@@ -298,7 +303,7 @@ class Certificates::Selection {
 
   void write_entries() {
     for (const Candidate& candidate : all_) {
-      const Certificate& certificate = *candidate.one;
+      const Certificate& certificate = *candidate.certificate;
       if (candidate.fate == Fate::left || !candidate.is_proven_theirs) continue;
       if (is_x509(certificate.kind) || certificate.key.empty()) continue;
       Key& key = keys_[certificate.key];
@@ -314,11 +319,12 @@ class Certificates::Selection {
     };
     std::map<std::pair<RevocationType, std::string>, Entry> entries;
     for (const Candidate& candidate : all_) {
-      const Certificate& certificate = *candidate.one;
+      const Certificate& certificate = *candidate.certificate;
       if (candidate.fate == Fate::left || certificate.entry.empty()) continue;
       const Key* key = key_in_place_of(candidate);
       const std::string& value = key != nullptr ? certificate.key : certificate.entry;
-      Entry& entry = entries[{key != nullptr ? RevocationType::key : candidate.one->type, value}];
+      Entry& entry =
+          entries[{key != nullptr ? RevocationType::key : candidate.certificate->type, value}];
       entry.until =
           std::max(entry.until, is_x509(certificate.kind)
                                     ? x509_entry_end(certificate.until - clock_tolerance_s)
@@ -343,7 +349,7 @@ class Certificates::Selection {
       remarks.about[to_hex(id)] = "requested by " + (person.empty() ? "an unknown person" : person);
     if (read_.serials_.empty()) return;
     for (const Candidate& candidate : all_) {
-      const Certificate& certificate = *candidate.one;
+      const Certificate& certificate = *candidate.certificate;
       if (is_x509(certificate.kind)) {
         remarks
             .x509_serials[x509::derived_serial(candidate.id->root_id, candidate.id->request_id)] =
@@ -360,7 +366,7 @@ class Certificates::Selection {
   // Returns true if erased texts make it impossible to tell whether this unexpired certificate
   // matches the query, or impossible to list it because its serial is lost.
   bool is_hidden(const Candidate& candidate) const {
-    const Certificate& certificate = *candidate.one;
+    const Certificate& certificate = *candidate.certificate;
     if (!is_living(candidate) || certificate.is_roots_own ||
         read_.serials_.contains(certificate.entry))
       return false;
@@ -377,7 +383,7 @@ class Certificates::Selection {
   void find_gaps() {
     std::set<ledger::Hash> found_requests;
     for (const Candidate& candidate : all_) {
-      if (!candidate.one->is_erased && read_.requests_.contains(candidate.id->request_id))
+      if (!candidate.certificate->is_erased && read_.requests_.contains(candidate.id->request_id))
         found_requests.insert(candidate.id->request_id);
       note_hidden(candidate);
     }

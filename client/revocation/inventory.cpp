@@ -109,7 +109,7 @@ Inventory::Support Inventory::support_of(const Id& id, const Request& request,
     const Coverage::Epoch* const named_epoch = coverage.find(id.first, approval.epoch);
     // An honest node approves only in an epoch of which it is a member.
     if (named_epoch != nullptr &&
-        named_epoch->side.find(ledgers_[approval.ledger].identity) == nullptr)
+        named_epoch->member_set.find(ledgers_[approval.ledger].identity) == nullptr)
       continue;
     // The members of an epoch that ended long ago may vouch only for an expired certificate.
     const bool has_ended = named_epoch != nullptr && request.certificate->ends_s <= now_s_;
@@ -118,11 +118,11 @@ Inventory::Support Inventory::support_of(const Id& id, const Request& request,
     best = std::max(best, Support::too_few);
     if (epoch == nullptr) continue;
     const auto is_member = [&](std::size_t ledger) {
-      return epoch->side.find(ledgers_[ledger].identity) != nullptr;
+      return epoch->member_set.find(ledgers_[ledger].identity) != nullptr;
     };
     const auto approved = static_cast<std::size_t>(
         std::ranges::count_if(request.approvals, is_member, &Approval::ledger));
-    const std::size_t threshold = epoch->side.threshold;
+    const std::size_t threshold = epoch->member_set.threshold;
     if (approved >= threshold) return Support::threshold;
     if (approved + epoch->unread >= threshold) best = Support::possible;
   }

@@ -129,7 +129,7 @@ std::uint64_t earliest_end_s(const CertificateFilter& filter, std::uint64_t now_
 
 Result<Selected> select_certificates(const Issued& all, const CertificateFilter& filter,
                                      std::uint64_t now_s) {
-  Selected selected{containers::Sorted<InventoryEntry>(all.room())};
+  Selected selected{containers::Sorted<InventoryEntry>(all.spill_capacity())};
   CertificateFilter with_ended = filter;
   with_ended.takes_all = true;
   QUORATE_CHECK(all.each([&](const InventoryEntry& certificate) {

@@ -104,7 +104,7 @@ class Issued {
 
   void add(const InventoryEntry& certificate);
   std::uint64_t size() const { return all_.size(); }
-  const containers::Capacity& room() const { return capacity_; }
+  const containers::Capacity& spill_capacity() const { return capacity_; }
   // Calls `visit` for each certificate, the most recently issued first. Fails with `io`, which is
   // also how a failed write in an earlier `add()` is reported.
   Status each(const std::function<void(const InventoryEntry&)>& visit) const;

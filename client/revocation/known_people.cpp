@@ -8,8 +8,8 @@ namespace quorate::revocation {
 namespace {
 
 struct Filled {
-  std::string_view place;  // the placeholder, such as `{person}`
-  std::string_view text;   // the part of the name that fills the placeholder
+  std::string_view placeholder;  // the placeholder, such as `{person}`
+  std::string_view text;         // the part of the name that fills the placeholder
 };
 
 // Matches `name` against a pattern with one placeholder. Returns nullopt if the pattern has no
@@ -32,7 +32,7 @@ std::optional<Filled> filled_in(std::string_view pattern, std::string_view name)
 }  // namespace
 
 void KnownPeople::see(const PeopleSource& source) {
-  can_tell_ |= source.policy.is_complete();
+  is_conclusive_ |= source.policy.is_complete();
   for (const auto& [name, person] : source.policy.persons()) {
     see_name(name);
     if (person.part && source.is_fresh) present_.insert(name);
@@ -63,8 +63,8 @@ bool KnownPeople::is_among(const std::string& name, const Names& names) const {
   return std::ranges::any_of(patterns_, [&](const std::string& pattern) {
     const std::optional<Filled> filled = filled_in(pattern, name);
     if (!filled) return false;
-    return (filled->place == "{person}" && names.contains(std::string(filled->text))) ||
-           (filled->place == "{oidc.sub}" && subjects_.contains(std::string(filled->text)));
+    return (filled->placeholder == "{person}" && names.contains(std::string(filled->text))) ||
+           (filled->placeholder == "{oidc.sub}" && subjects_.contains(std::string(filled->text)));
   });
 }
 
@@ -80,8 +80,8 @@ bool KnownPeople::could_be(std::string_view name) const {
     const std::optional<Filled> filled = filled_in(pattern, name);
     if (!filled) return false;
     const bool has_domain = filled->text.find('@') != std::string_view::npos;
-    if (filled->place == "{oidc.account}") return !has_domain;
-    return filled->place == (has_domain ? "{oidc.email}" : "{oidc.email.local}");
+    if (filled->placeholder == "{oidc.account}") return !has_domain;
+    return filled->placeholder == (has_domain ? "{oidc.email}" : "{oidc.email.local}");
   });
 }
 

@@ -24,7 +24,7 @@ class KnownPeople {
 
   // Returns true if at least one complete policy was seen. Without one, the caller must not
   // conclude that a name is unknown.
-  bool can_tell() const { return can_tell_; }
+  bool is_conclusive() const { return is_conclusive_; }
   bool knows(const std::string& name) const { return is_among(name, names_); }
   // Returns true if `name` is known, but only from former policies and past records.
   bool is_of_the_past(const std::string& name) const;
@@ -42,7 +42,7 @@ class KnownPeople {
   void see_name(const std::string& name);
   bool is_among(const std::string& name, const Names& names) const;
 
-  bool can_tell_ = false;
+  bool is_conclusive_ = false;
   Names names_;
   Names present_;
   Names subjects_;  // OIDC subjects, without the `ISSUER:` prefix

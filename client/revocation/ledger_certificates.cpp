@@ -252,8 +252,9 @@ Status Certificates::each_brief(const CertificateCallback& visit) const {
   QUORATE_CHECK(briefs_.each([&](ApprovalSummary brief) {
     if (brief.id != id && !merged.claims.empty()) visit(id, std::exchange(merged, {}));
     id = brief.id;
-    brief.one.claims.push_back({sources_[brief.witness], brief.epoch, brief.names});
-    merge(merged, std::move(brief.one));
+    brief.certificate_info.claims.push_back(
+        {sources_[brief.source_index], brief.epoch, brief.names});
+    merge(merged, std::move(brief.certificate_info));
   }));
   if (!merged.claims.empty()) visit(id, merged);
   return Done{};

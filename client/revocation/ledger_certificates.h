@@ -203,14 +203,14 @@ class Certificates {
   // are not written to the temporary files.
   struct ApprovalSummary {
     Id id;
-    std::uint32_t witness;  // index into `sources_`
+    std::uint32_t source_index;  // index into `sources_`
     std::uint64_t epoch;
     Claim::Names names;
-    Certificate one;
+    Certificate certificate_info;
 
     friend auto spilled_fields(ApprovalSummary& brief) {
-      auto& certificate = brief.one;
-      return std::tie(brief.id.root_id, brief.id.request_id, brief.witness, brief.epoch,
+      auto& certificate = brief.certificate_info;
+      return std::tie(brief.id.root_id, brief.id.request_id, brief.source_index, brief.epoch,
                       brief.names, certificate.entry, certificate.until, certificate.kind,
                       certificate.is_serial_chosen, certificate.is_roots_own, certificate.is_issued,
                       certificate.is_erased, certificate.key);

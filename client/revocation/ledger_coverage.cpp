@@ -74,7 +74,8 @@ void LedgerCoverage::see(const Ledger& ledger, const ledger::Record& record) {
   const std::size_t index = found->second.second;
   const Root::Since seen{index, record.time_ms / 1000};
   Root::Since& since = root.retained_since.try_emplace(ledger.identity, seen).first->second;
-  since = {std::min(since.place, seen.place), std::min(since.time_s, seen.time_s)};
+  since = {std::min(since.record_position, seen.record_position),
+           std::min(since.time_s, seen.time_s)};
   if (is_confirm) return;
   root.reached[ledger.identity] = std::max(root.reached[ledger.identity], index);
   if (is_activation && root.past.epochs[index].members.find(ledger.identity) != nullptr)
@@ -119,7 +120,7 @@ std::vector<std::string> LedgerCoverage::unread(const Root& root, std::size_t in
     const auto since = root.retained_since.find(node);
     const bool reaches_back =
         since != root.retained_since.end() &&
-        (since->second.place <= first || !is_recent_time(root, since->second.time_s));
+        (since->second.record_position <= first || !is_recent_time(root, since->second.time_s));
     if (reaches_back && (has_left || (has_stopped && fresh_.contains(node)))) continue;
     missing.push_back(name_of(names_, node));
   }

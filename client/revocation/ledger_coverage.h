@@ -72,7 +72,7 @@ std::string name_of(const NodeNames& names, const ed25519::Point& node);
 // The result of `LedgerCoverage`: how well each known epoch is covered, and the gaps.
 struct Coverage {
   struct Epoch {
-    ceremony::MemberSet side;
+    ceremony::MemberSet member_set;
     bool is_recent;      // its certificates may still be valid
     std::size_t unread;  // the number of members without a complete ledger copy
   };
@@ -109,7 +109,7 @@ class LedgerCoverage {
     // How far back a node's ledger reaches: the lowest epoch index and the earliest time among its
     // ceremony records for this root.
     struct Since {
-      std::size_t place;
+      std::size_t record_position;
       std::uint64_t time_s;
     };
     std::map<ed25519::Point, Since> retained_since = {};

@@ -58,8 +58,8 @@ void add_other_names(const Revocable& target, CertificateQuery& query, SearchRep
   add(RevocationType::person, person.addresses, "the address or account of ");
   add(RevocationType::key, person.keys, "a key of ");
   found.accounts.merge(person.addresses);
-  for (const auto& [identity, witness] : report.persons.witnesses()) {
-    for (const std::string& issuer : witness.policy.issuers_with_login()) {
+  for (const auto& [identity, people_source] : report.persons.people_sources()) {
+    for (const std::string& issuer : people_source.policy.issuers_with_login()) {
       const auto is_from_issuer = [&](const std::string& name) {
         return name.starts_with(issuer + ":");
       };
@@ -74,7 +74,7 @@ void add_other_names(const Revocable& target, CertificateQuery& query, SearchRep
 // The gap is omitted if the report already has one.
 void find_unknown_policies(const SearchedRoots& roots, const revocation::Counted& counted,
                            SearchReport& report) {
-  const PeopleSources& sources = report.persons.witnesses();
+  const PeopleSources& sources = report.persons.people_sources();
   for (const RootPast& past : roots.pasts) {
     if (past.epochs.empty() || !counted.contains(past.epochs.back().root_id())) continue;
     const ceremony::EpochRecord& root = past.epochs.back();
@@ -125,8 +125,8 @@ Result<PeopleSources> read_people_sources(const OpenLedgers& open, const Names& 
   // settings.
   std::erase_if(first_issuers,
                 [](auto& entry) { return entry.first->policy.issuers_version() == entry.second; });
-  for (const auto& [witness, version] : first_issuers) {
-    for (auto& [subject, logins] : witness->logins) {
+  for (const auto& [people_source, version] : first_issuers) {
+    for (auto& [subject, logins] : people_source->logins) {
       for (auto& [login, time_ms] : logins) time_ms = 0;
     }
   }
@@ -157,7 +157,8 @@ Result<SearchReport> search_ledgers(CertificateQuery& query, const SearchedRoots
     const auto has_used = [&](const auto& entry) { return entry.second.users.contains(key); };
     if (!requester::is_key(key) || revoked.contains(key)) continue;
     const std::string owner = persons.owner_of(key);
-    if (revoked.contains(owner) ? std::ranges::any_of(persons.witnesses(), has_used) : owner == key)
+    if (revoked.contains(owner) ? std::ranges::any_of(persons.people_sources(), has_used)
+                                : owner == key)
       report.remarks.former_keys.push_back(printable(key));
   }
 
@@ -169,7 +170,7 @@ Result<SearchReport> search_ledgers(CertificateQuery& query, const SearchedRoots
   Certificates certificates(narrowed, roots, now_s, capacity);
   LedgerCoverage seen(roots.pasts, roots.node_names, now_s);
   const auto visit = [&](const Ledger& ledger, const ledger::Record& record) {
-    PeopleSource& source = source_for(persons.witnesses(), ledger);
+    PeopleSource& source = source_for(persons.people_sources(), ledger);
     seen.see(ledger, record);
     certificates.see(record, source, ledger.text);
     if (revoked.empty()) return;
@@ -186,9 +187,10 @@ Result<SearchReport> search_ledgers(CertificateQuery& query, const SearchedRoots
 
   Coverage coverage = seen.finish(counted);
   report.found.in_doubt = persons.take_doubts(revoked);
-  QUORATE_CHECK(certificates.add_entries(coverage, persons.witnesses(), report));
+  QUORATE_CHECK(certificates.add_entries(coverage, persons.people_sources(), report));
   if (!revoked.empty()) find_unknown_policies(roots, counted, report);
-  for (const auto& [identity, witness] : persons.witnesses()) report.people.see(witness);
+  for (const auto& [identity, people_source] : persons.people_sources())
+    report.people.see(people_source);
   report.all_gaps = std::move(coverage.gaps);
   return report;
 }

@@ -90,7 +90,7 @@ bool ListExchange::find_batch(const Hash& hash, const Node* first) {
   if (first != nullptr) sources.insert(sources.begin(), *first);
   return std::ranges::any_of(sources, [&](const Node& node) {
     const Result<home::TrustDocument> response =
-        nodes_.held({&node, 1}, wanted_batch(hash, 0)).front();
+        nodes_.fetch_document({&node, 1}, wanted_batch(hash, 0)).front();
     return response && response->envelope && add_if_matches(response->envelope->payload);
   });
 }
@@ -132,8 +132,8 @@ Status ListExchange::fetch_indexes(const statement::RootId& root_id, std::vector
                                    std::uint64_t number) {
   const Bytes root(root_id.begin(), root_id.end());
   for (std::uint32_t index = 0; index < max_indexes && !sources.empty(); ++index) {
-    const auto answers =
-        nodes_.held(sources, {std::string(statement::revocation_type), root, number, index});
+    const auto answers = nodes_.fetch_document(
+        sources, {std::string(statement::revocation_type), root, number, index});
     std::vector<Node> have_more;
     for (std::size_t i = 0; i < sources.size(); ++i) {
       Shown& node_state = shown_[{sources[i].identity, root_id}];
@@ -189,7 +189,7 @@ void ListExchange::bring_batches(const SignedList& list, const std::vector<Node>
     });
     // A batch exists only at index 0. Requesting index 1 returns the count without transferring the
     // batch.
-    const auto answers = nodes_.held(unsure, wanted_batch(name.hash, 1));
+    const auto answers = nodes_.fetch_document(unsure, wanted_batch(name.hash, 1));
     std::vector<Node> lacking;
     for (std::size_t i = 0; i < unsure.size(); ++i) {
       if (answers[i] && answers[i]->count == 0) lacking.push_back(unsure[i]);

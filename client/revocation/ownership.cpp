@@ -35,14 +35,14 @@ class OwnershipResolver {
  private:
   // Returns true if `agrees` holds for a threshold of the members of the claim's deciding epoch. A
   // member without a ledger copy counts as disagreeing.
-  template <typename Says>
-  bool enough_sources_agree(const Claim& claim, const Says& agrees) const {
+  template <typename Predicate>
+  bool enough_sources_agree(const Claim& claim, const Predicate& agrees) const {
     const Coverage::Epoch* epoch = coverage_.deciding(certificate_.root_id, claim.epoch);
     if (epoch == nullptr) return false;
-    return std::ranges::count_if(epoch->side.members, [&](const ceremony::Member& member) {
-             const auto witness = sources_.find(member.identity);
-             return witness != sources_.end() && agrees(witness->second);
-           }) >= epoch->side.threshold;
+    return std::ranges::count_if(epoch->member_set.members, [&](const ceremony::Member& member) {
+             const auto people_source = sources_.find(member.identity);
+             return people_source != sources_.end() && agrees(people_source->second);
+           }) >= epoch->member_set.threshold;
   }
 
   bool is_named_by_enough(const Claim& claim) const {

@@ -75,14 +75,15 @@ Persons::Persons(PeopleSources sources, const std::vector<Coverage::Epoch>& epoc
   // Epochs with a threshold of fresh ledger copies take precedence, newest first, because the
   // policies of nodes that have left are out of date.
   std::stable_partition(epochs_.begin(), epochs_.end(), [&](const Coverage::Epoch& epoch) {
-    return std::ranges::count_if(voters_of(epoch), &PeopleSource::is_fresh) >= epoch.side.threshold;
+    return std::ranges::count_if(voters_of(epoch), &PeopleSource::is_fresh) >=
+           epoch.member_set.threshold;
   });
 }
 
 std::vector<const PeopleSource*> Persons::voters_of(const Coverage::Epoch& epoch) const {
   std::vector<const PeopleSource*> voters;
-  for (const auto& [identity, witness] : sources_) {
-    if (epoch.side.find(identity) != nullptr) voters.push_back(&witness);
+  for (const auto& [identity, people_source] : sources_) {
+    if (epoch.member_set.find(identity) != nullptr) voters.push_back(&people_source);
   }
   return voters;
 }
@@ -91,13 +92,13 @@ bool Persons::enough_sources_agree(Unread unread,
                                    const std::function<bool(const PeopleSource&)>& agrees) const {
   return std::ranges::any_of(epochs_, [&](const Coverage::Epoch& epoch) {
     std::size_t votes = 0;
-    std::size_t unheard = unread == Unread::agree ? epoch.side.members.size() : 0;
+    std::size_t unheard = unread == Unread::agree ? epoch.member_set.members.size() : 0;
     for (const PeopleSource* voter : voters_of(epoch)) {
       votes += agrees(*voter) ? 1U : 0U;
       // A member that has voted in favour must not also count as unread.
       if (unheard > 0 && (voter->is_fresh || agrees(*voter))) --unheard;
     }
-    return votes > 0 && votes + std::min(unheard, epoch.unread) >= epoch.side.threshold;
+    return votes > 0 && votes + std::min(unheard, epoch.unread) >= epoch.member_set.threshold;
   });
 }
 
@@ -124,7 +125,7 @@ std::string Persons::owner_of(const std::string& credential) const {
     for (const PeopleSource* voter : voters_of(epoch)) {
       if (voter->policy.holders(credential).empty() || !voter->policy.is_complete()) continue;
       const std::string owner = voter->policy.last_owner(credential);
-      if (++votes[owner] < epoch.side.threshold) continue;
+      if (++votes[owner] < epoch.member_set.threshold) continue;
       // If the subject has logged in, but never under the name that was removed, the policy may
       // have assigned it to that name by a typing mistake.
       const bool is_guess = is_subject(credential) && !users.empty() && !users.contains(owner) &&
@@ -159,8 +160,8 @@ Names Persons::credentials_of(const std::string& owner) const {
 
 std::vector<PeopleSource::Login> Persons::last_logins(const std::string& subject) const {
   std::array<std::pair<std::uint64_t, PeopleSource::Login>, 2> last = {};
-  for (const auto& [identity, witness] : sources_) {
-    for (const auto& login : value_at(witness.logins, subject)) {
+  for (const auto& [identity, people_source] : sources_) {
+    for (const auto& login : value_at(people_source.logins, subject)) {
       const auto has_login = [&](const PeopleSource& source) {
         const auto& all = value_at(source.logins, subject);
         return all.contains(login.first) && all.at(login.first) > 0;
@@ -284,13 +285,13 @@ std::vector<Person> Persons::called(const std::string& text) const {
   // The text may also be a credential, or a subject without its issuer. A single ledger can add a
   // candidate here, but cannot remove one.
   const bool may_be_bare_subject = owners.empty();
-  for (const auto& [identity, witness] : sources_) {
-    const auto add_if_known = [&, &from = witness](const std::string& credential) {
+  for (const auto& [identity, people_source] : sources_) {
+    const auto add_if_known = [&, &from = people_source](const std::string& credential) {
       if (from.users.contains(credential) || !from.policy.holders(credential).empty())
         owners.insert(owner_of(credential));
     };
     if (text.find(':') != text.npos && !is_key(text)) add_if_known(text);
-    for (const oidc::Issuer& issuer : witness.policy.in_force().issuers) {
+    for (const oidc::Issuer& issuer : people_source.policy.in_force().issuers) {
       if (may_be_bare_subject) add_if_known(issuer.name + ":" + text);
     }
   }
@@ -312,12 +313,12 @@ void Persons::check_requester(const Author& author, const Names& revoked) {
   if (!author.is_requester() || !author.credential) return;
   Names credentials;  // nodes may have different names for one issuer
   std::map<std::string, std::string> refusals;
-  for (const auto& [identity, witness] : sources_) {
-    const requester::Names names = names_of(*author.credential, witness.policy.in_force());
+  for (const auto& [identity, people_source] : sources_) {
+    const requester::Names names = names_of(*author.credential, people_source.policy.in_force());
     if (!names.credential.empty()) credentials.insert(names.credential);
     for (const auto& [type, name] : names.revocable()) {
-      if (witness.is_fresh && revoked.contains(name))
-        refusals[witness.node] = "it is refused as " + name;
+      if (people_source.is_fresh && revoked.contains(name))
+        refusals[people_source.node] = "it is refused as " + name;
     }
   }
   for (const std::string& credential : credentials) {
@@ -355,27 +356,27 @@ void Persons::guess_by_policy(const PeopleSource& source, const std::string& nam
 
 // Records doubts for the links that this node's logins suggest. A subject is skipped if `name` is
 // its last login and the policies give it an owner, because `are_one()` has decided that case.
-void Persons::guess_by_logins(const PeopleSource& witness, const std::string& name) {
-  for (const std::string& subject : value_at(witness.subjects, in_lower_case(name))) {
+void Persons::guess_by_logins(const PeopleSource& people_source, const std::string& name) {
+  for (const std::string& subject : value_at(people_source.subjects, in_lower_case(name))) {
     const bool is_last = logs_in_as(subject, name);
     const auto has_owner = [&](const PeopleSource& source) {
       return !source.policy.in_force().owner_of(subject).empty();
     };
     if (is_last && enough_sources_agree(Unread::disagree, has_owner)) continue;
-    doubts_[subject].ledgers[witness.node] = "it has logged in as " + name;
+    doubts_[subject].ledgers[people_source.node] = "it has logged in as " + name;
     doubts_[subject].is_refused |= is_last;
   }
-  for (const auto& [login, time_ms] : value_at(witness.logins, name)) {
+  for (const auto& [login, time_ms] : value_at(people_source.logins, name)) {
     if (!logs_in_as(name, login.second) && is_in_policy(login.second))
-      doubts_[login.second].ledgers[witness.node] = name + " has logged in under that name";
+      doubts_[login.second].ledgers[people_source.node] = name + " has logged in under that name";
   }
 }
 
 std::vector<UncertainMatch> Persons::take_doubts(const Names& revoked) {
-  for (const auto& [identity, witness] : sources_) {
+  for (const auto& [identity, people_source] : sources_) {
     for (const std::string& name : revoked) {
-      guess_by_policy(witness, name);
-      guess_by_logins(witness, name);
+      guess_by_policy(people_source, name);
+      guess_by_logins(people_source, name);
     }
   }
   std::vector<UncertainMatch> all;

@@ -78,7 +78,7 @@ class Persons {
   // `epochs` are the epochs whose members may vote, oldest first. `spared` are the names that the
   // user has declared to be other people; they are not linked to anybody.
   Persons(PeopleSources sources, const std::vector<Coverage::Epoch>& epochs, Names spared = {});
-  PeopleSources& witnesses() { return sources_; }
+  PeopleSources& people_sources() { return sources_; }
 
   // Returns every person whom `text` could mean. A person who has that name in the policies comes
   // first.

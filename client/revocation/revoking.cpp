@@ -52,12 +52,12 @@ bool is_forgotten(const ListExchange& exchange, const statement::RootId& root_id
 // The state of one run. Step numbers refer to the list at the top of revoking.h.
 class Revoking {
  public:
-  Revoking(home::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
-           const Goal& goal)
+  Revoking(home::Nodes& nodes, ListHome& home, ListExchange& exchange,
+           const RevocationCallbacks& callbacks, const Goal& goal)
       : nodes_(nodes),
         home_(home),
         exchange_(exchange),
-        keeper_(keeper),
+        callbacks_(callbacks),
         goal_(goal),
         wanted_(goal.entries) {}
 
@@ -86,7 +86,7 @@ class Revoking {
     must_sign_ = goal_.signing == Goal::Signing::always || is_due();
     QUORATE_CHECK(enter_and_count());
     const bool is_untouched = out_.failure && out_.lists_signed == 0;
-    if (is_untouched || !keeper_.find_certificates || QUORATE_PLANTED(ledgers_read_early))
+    if (is_untouched || !callbacks_.find_certificates || QUORATE_PLANTED(ledgers_read_early))
       return Done{};
     do {
       Counted counted;
@@ -137,7 +137,7 @@ class Revoking {
   }
 
   Status take_snapshot() {
-    QUORATE_TRY(snapshot_, from_callback(keeper_.survey()));
+    QUORATE_TRY(snapshot_, from_callback(callbacks_.take_snapshot()));
     out_.x509_roots.clear();
     for (const ceremony::EpochRecord& root : snapshot_.roots) {
       if (!root.terms.empty() && !snapshot_.is_retired(root)) out_.x509_roots.push_back(root);
@@ -259,7 +259,7 @@ class Revoking {
       if (!next.is_needed && (!must_sign_ || would_enter_nothing)) return has_signed;
       const bool had_batches = names_batches();
       for (const Bytes& batch : next.batches) QUORATE_CHECK(exchange_.offer_batch(batch));
-      QUORATE_TRY(const attestation::Envelope list, from_callback(keeper_.sign_list(next)));
+      QUORATE_TRY(const attestation::Envelope list, from_callback(callbacks_.sign_list(next)));
       ++out_.lists_signed;
       must_sign_ = false;
       out_.copied += next.copied;
@@ -322,8 +322,8 @@ class Revoking {
 
   // Step 4: searches the ledgers, and appends to `wanted_` the entries that are new or last longer.
   Status look_up(const Counted& counted) {
-    if (!keeper_.find_certificates) return Done{};
-    QUORATE_TRY(out_.found, from_callback(keeper_.find_certificates(counted)));
+    if (!callbacks_.find_certificates) return Done{};
+    QUORATE_TRY(out_.found, from_callback(callbacks_.find_certificates(counted)));
     // A doubt is settled if somebody has already put the certificate or name on the list.
     const statement::Entries& listed = exchange_.lists().entries(goal_.root_id);
     std::erase_if(out_.found.in_doubt, [&](const UncertainMatch& doubt) {
@@ -355,7 +355,7 @@ class Revoking {
       // A list shortens entries that exceed its maximum lifetime, so at most half of that is
       // required.
       const std::uint64_t needed =
-          std::min(entry.until, now_s + statement::longest_entry_life_s / 2);
+          std::min(entry.until, now_s + statement::max_entry_lifetime_s / 2);
       if (out_.over_capacity.empty() && entry.until > now_s + statement::ahead_s &&
           listed.find(entry.type, entry.value).on_newest < needed &&
           !QUORATE_PLANTED(fork_unmerged))
@@ -366,7 +366,7 @@ class Revoking {
   home::Nodes& nodes_;
   ListHome& home_;
   ListExchange& exchange_;
-  const Keeper& keeper_;
+  const RevocationCallbacks& callbacks_;
   const Goal& goal_;
   std::vector<statement::RevocationEntry> wanted_;
   bool must_sign_ = false;
@@ -414,14 +414,14 @@ Outcome::Shortfall Outcome::shortfall() const {
   return found.in_doubt.empty() ? Shortfall::none : Shortfall::in_doubt;
 }
 
-Outcome revoke(home::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
-               const Goal& goal) {
-  return Revoking(nodes, home, exchange, keeper, goal).run();
+Outcome revoke(home::Nodes& nodes, ListHome& home, ListExchange& exchange,
+               const RevocationCallbacks& callbacks, const Goal& goal) {
+  return Revoking(nodes, home, exchange, callbacks, goal).run();
 }
 
 Result<Plan> plan_revocation(home::Nodes& nodes, ListHome& home, ListExchange& exchange,
-                             const home::TakeSnapshot& survey, const Goal& goal) {
-  return Revoking(nodes, home, exchange, {survey, {}}, goal).only_plan();
+                             const home::TakeSnapshot& take_snapshot, const Goal& goal) {
+  return Revoking(nodes, home, exchange, {take_snapshot, {}}, goal).only_plan();
 }
 
 std::size_t Holders::survives() const {

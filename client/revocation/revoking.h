@@ -92,7 +92,7 @@ struct UnpinnedRoot {
   // single node could invent one.
   bool is_certain;
 };
-// Returns the roots that may sign but are missing from `survey.roots`. These are the unretired
+// Returns the roots that may sign but are missing from `take_snapshot.roots`. These are the unretired
 // roots that one of their members describes, and the bundle's roots that have a member in `roster`
 // and at least a threshold of members that did not respond.
 std::vector<UnpinnedRoot> unpinned_roots(const home::QuorumSnapshot& snapshot,
@@ -100,8 +100,8 @@ std::vector<UnpinnedRoot> unpinned_roots(const home::QuorumSnapshot& snapshot,
                                          const std::vector<statement::TrustRoot>& bundle_roots);
 
 // The callbacks through which `revoke()` takes snapshots, signs lists and searches the ledgers.
-struct Keeper {
-  home::TakeSnapshot survey;
+struct RevocationCallbacks {
+  home::TakeSnapshot take_snapshot;
   // Has the revocation root sign the list. If the nodes refuse, it fails with their code (100 or
   // above).
   std::function<Result<attestation::Envelope>(const NextList&)> sign_list;
@@ -120,7 +120,7 @@ struct Goal {
   statement::RootId root_id;
   std::vector<statement::RevocationEntry> entries = {};
   Signing signing = Signing::always;
-  std::uint64_t valid_s = statement::longest_list_life_s;
+  std::uint64_t valid_s = statement::max_list_lifetime_s;
   std::string list_name = "revoked";  // used only for the root's first list
   bool wants_batches = false;
   statement::Limits limits = {};
@@ -162,8 +162,8 @@ struct Outcome {
 
 // Performs steps 2 to 5. Call `exchange.gather()` first, and pass the `home` with which `exchange`
 // was constructed. The caller must check both `failure` and `shortfall()` of the result.
-Outcome revoke(home::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
-               const Goal& goal);
+Outcome revoke(home::Nodes& nodes, ListHome& home, ListExchange& exchange,
+               const RevocationCallbacks& callbacks, const Goal& goal);
 
 // The result of a dry run: the first list that `revoke()` would sign, and who stores the current
 // list.
@@ -174,6 +174,6 @@ struct Plan {
 // Performs a dry run of `revoke()`. It takes a snapshot of the nodes, but signs and publishes
 // nothing.
 Result<Plan> plan_revocation(home::Nodes& nodes, ListHome& home, ListExchange& exchange,
-                             const home::TakeSnapshot& survey, const Goal& goal);
+                             const home::TakeSnapshot& take_snapshot, const Goal& goal);
 
 }  // namespace quorate::revocation

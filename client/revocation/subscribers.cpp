@@ -124,7 +124,7 @@ Admitted admit_subscribers(const revocation::KnownLists& lists,
     // An existing entry that ends too early is extended. A list shortens entries that exceed its
     // maximum lifetime, so at most half of that is required.
     const std::uint64_t needed =
-        std::min(entry.until, options.now_s + statement::longest_entry_life_s / 2);
+        std::min(entry.until, options.now_s + statement::max_entry_lifetime_s / 2);
     if (!certificate || listed.find(entry.type, entry.value).until >= needed ||
         !seen.insert(entry.value).second) {
       continue;

@@ -169,7 +169,7 @@ void AcmeCalls::validate(Link& link, const WantedValidation& wanted, Millisecond
                          Answered answered) {
   wire::v1::Ask call;
   call.mutable_look()->set_order(wire::field(wanted.order));
-  call.mutable_look()->set_place(wanted.place);
+  call.mutable_look()->set_place(wanted.name_index);
   call.mutable_look()->set_method(wanted.method);
   of(link).call(std::move(call), timeout, std::move(answered));
 }

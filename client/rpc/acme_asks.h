@@ -36,7 +36,7 @@ using AcmeAnswer = std::variant<StampGiven, encoding::Signed, AcmeRefusal, Error
 
 struct WantedValidation {
   ByteView order;
-  std::uint32_t place;
+  std::uint32_t name_index;
   std::uint32_t method;
 };
 

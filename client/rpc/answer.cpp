@@ -24,9 +24,9 @@ Result<std::vector<audit::Hash>> decode_hashes(
 
 Result<signing::Fresh> decode_fresh(const ceremony::EpochRecord& record,
                                     const wire::v1::Commitments& message) {
-  const bool is_asked_for = std::ranges::equal(wire::view(message.root()), record.root_id()) &&
-                            message.epoch() == record.members.epoch;
-  if (!is_asked_for) return fail(Code::malformed, "it sent commitments of another root or epoch");
+  const bool matches_record = std::ranges::equal(wire::view(message.root()), record.root_id()) &&
+                              message.epoch() == record.members.epoch;
+  if (!matches_record) return fail(Code::malformed, "it sent commitments of another root or epoch");
   signing::Fresh fresh;
   QUORATE_TRY(fresh.boot,
               wire::read_array<16>(message.boot(), "the boot id it sent is not 16 bytes long"));
@@ -108,11 +108,11 @@ void put(wire::v1::Open& out, ByteView body, const std::vector<Bytes>& administr
 }
 
 void put(wire::v1::CeremonyAsk& out, const ceremony::call::Open& call) {
-  put(*out.mutable_open(), call.proposal, call.administrators, call.operator_word);
+  put(*out.mutable_open(), call.proposal, call.administrators, call.operator_confirmation);
 }
 
 void put(wire::v1::CeremonyAsk& out, const ceremony::call::Retire& call) {
-  put(*out.mutable_retire(), call.retirement, call.administrators, call.operator_word);
+  put(*out.mutable_retire(), call.retirement, call.administrators, call.operator_confirmation);
 }
 
 void put(wire::v1::Messages& out, const ceremony::Id& ceremony,

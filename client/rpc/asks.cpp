@@ -74,7 +74,7 @@ std::vector<NodeTrustDocument> query_trust_documents(NodeConnections& quorum,
                                                      const TrustDocumentQuery& wanted,
                                                      Milliseconds timeout) {
   ConnectedNodes connected(quorum, timeout);
-  auto answers = connected.held(connected.all(), wanted);
+  auto answers = connected.fetch_document(connected.all(), wanted);
   std::vector<NodeTrustDocument> out;
   for (std::size_t i = 0; i < answers.size(); ++i)
     out.push_back({quorum.links()[i]->node(), std::move(answers[i])});
@@ -190,10 +190,10 @@ ConnectedNodes::Answers ConnectedNodes::carry(std::span<const home::Node> target
 
 home::QuorumSnapshot snapshot_of(std::vector<ceremony::EpochRecord> roots,
                                  const std::vector<NodeDescription>& answers) {
-  home::QuorumSnapshot survey{std::move(roots), {}};
+  home::QuorumSnapshot quorum_snapshot{std::move(roots), {}};
   for (const auto& [node, description] : answers) {
     home::NodeSnapshot& snapshot =
-        survey.nodes.emplace_back(home::NodeSnapshot{{node.name, node.identity}});
+        quorum_snapshot.nodes.emplace_back(home::NodeSnapshot{{node.name, node.identity}});
     if (!description) {
       snapshot.problem = description.error();
       continue;
@@ -203,9 +203,9 @@ home::QuorumSnapshot snapshot_of(std::vector<ceremony::EpochRecord> roots,
     snapshot.overlooks_addresses = description->details && !description->details->logins.empty() &&
                                    !description->features.contains(encoding::addresses_feature);
     for (const DescribedRoot& root : description->roots)
-      snapshot.roots.push_back({root.record, root.state, root.life.handovers});
+      snapshot.roots.push_back({root.record, root.state, root.lifecycle.handovers});
   }
-  return survey;
+  return quorum_snapshot;
 }
 
 Result<std::string> fetch_offer(const home::Address& address, const ed25519::SigningKey& identity,

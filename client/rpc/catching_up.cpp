@@ -20,7 +20,7 @@ signing::Search search_of(const NodeConnections& quorum, const ceremony::EpochRe
   }
   for (const NodeDescription& answer : answers) {
     if (answer.description) {
-      search.described.emplace(answer.node.identity, standing_of(*answer.description, known));
+      search.described.emplace(answer.node.identity, epoch_state_of(*answer.description, known));
     } else {
       search.lost.insert(answer.node.identity);
     }
@@ -74,14 +74,14 @@ bool complete_answers(NodeConnections& quorum, std::vector<NodeDescription>& ans
       return description.node.identity == link.node().identity;
     });
   };
-  const std::set<ed25519::Point> found = quorum.keeper()->take_found();
+  const std::set<ed25519::Point> found = quorum.roster_updater()->take_found();
   std::vector<Question> questions = describe_questions(quorum);
   std::erase_if(questions, [&](const Question& question) {
     const auto response = answer_of(*question.link);
     return !found.contains(question.link->node().identity) ||
            (response != answers.end() && response->description);
   });
-  bool has_news = false;
+  bool has_new_description = false;
   // A node that has moved still shows the failure at its old address.
   const std::uint64_t until =
       NodeConnections::now_ms() + static_cast<std::uint64_t>(timeout.count());
@@ -95,7 +95,7 @@ bool complete_answers(NodeConnections& quorum, std::vector<NodeDescription>& ans
                               : call_all(quorum, questions, timeout, WaitPolicy::first_failure);
   for (std::size_t i = 0; i < replies.size(); ++i) {
     NodeDescription response = description_from(*questions[i].link, replies[i]);
-    has_news = has_news || response.description.has_value();
+    has_new_description = has_new_description || response.description.has_value();
     const auto before = answer_of(*questions[i].link);
     if (before != answers.end()) answers.erase(before);
     answers.push_back(std::move(response));
@@ -104,17 +104,18 @@ bool complete_answers(NodeConnections& quorum, std::vector<NodeDescription>& ans
   for (const auto& link : quorum.links()) {
     const auto response = answer_of(*link);
     if (response == answers.end()) continue;
-    const home::RosterNode* const node = quorum.keeper()->roster().find(link->node().identity);
+    const home::RosterNode* const node =
+        quorum.roster_updater()->roster().find(link->node().identity);
     ordered.push_back({node != nullptr ? *node : link->node(), std::move(response->description)});
   }
   answers = std::move(ordered);
-  return has_news;
+  return has_new_description;
 }
 
 }  // namespace
 
-signing::NodeEpochState standing_of(const Description& description,
-                                    const ceremony::EpochRecord& root) {
+signing::NodeEpochState epoch_state_of(const Description& description,
+                                       const ceremony::EpochRecord& root) {
   signing::NodeEpochState state;
   state.serves_transcripts = description.protocol != encoding::Protocol::v1;
   state.takes_certificates = state.serves_transcripts;
@@ -122,7 +123,7 @@ signing::NodeEpochState standing_of(const Description& description,
     if (own.record.root != root.root) continue;
     if (is_same_root(own.record, root)) state.record = own.record;
     if (!state.record || own.state == wire::RootState::retired) state.takes_certificates = false;
-    state.forgotten_epoch = own.life.forgotten_epoch;
+    state.forgotten_epoch = own.lifecycle.forgotten_epoch;
     break;
   }
   for (const DescribedCeremony& described : description.ceremonies) {
@@ -169,7 +170,7 @@ signing::Reply epochs_reply(const ceremony::EpochRecord& root, const home::Roste
   if (answer.has_description()) {
     if (Result<Description> description = decode(answer.description(), node)) {
       description->protocol = protocol;
-      reply.what = standing_of(*description, root);
+      reply.what = epoch_state_of(*description, root);
     }
   } else if (answer.ceremony().has_known()) {
     if (auto known = wire::decode(answer.ceremony().known())) reply.what = *std::move(known);
@@ -194,17 +195,18 @@ CatchingUp::CatchingUp(NodeConnections& quorum, const ceremony::EpochRecord& kno
   introduce(known);
   for (const NodeDescription& answer : answers_) {
     if (!answer.description) continue;
-    if (const auto own = standing_of(*answer.description, known).record) introduce(*own);
+    if (const auto own = epoch_state_of(*answer.description, known).record) introduce(*own);
   }
-  tell(signing::EpochTick{});
+  dispatch_event(signing::EpochTick{});
 }
 
 CatchingUp::~CatchingUp() { quorum_.forget(0); }
 
 void CatchingUp::listen_to(Link& link) {
   const ed25519::Point identity = link.node().identity;
-  link.listen({[this, identity](const std::string&) { tell(signing::EpochLost{identity}); },
-               [this, identity] { tell(signing::EpochReconnected{identity}); }});
+  link.listen(
+      {[this, identity](const std::string&) { dispatch_event(signing::EpochLost{identity}); },
+       [this, identity] { dispatch_event(signing::EpochReconnected{identity}); }});
 }
 
 void CatchingUp::introduce(const ceremony::EpochRecord& record) {
@@ -225,14 +227,14 @@ void CatchingUp::run() {
   quorum_.run_until([this] { return is_settled_; });
 }
 
-void CatchingUp::tell(const signing::CatchUpEvent& event) {
+void CatchingUp::dispatch_event(const signing::CatchUpEvent& event) {
   if (is_settled_) return;
   const std::uint64_t now = NodeConnections::now_ms();
   perform(core_.handle(now, event));
   if (core_.is_settled()) {
     settle();
   } else if (const auto due = core_.wake_at()) {
-    wake_.after(Milliseconds(*due - now), [this] { tell(signing::EpochTick{}); });
+    wake_.after(Milliseconds(*due - now), [this] { dispatch_event(signing::EpochTick{}); });
   }
 }
 
@@ -253,7 +255,7 @@ void CatchingUp::on_answer(const Link& link, const wire::v1::Answer& answer) {
   const signing::Reply reply = epochs_reply(core_.newest(), link.node(), link.protocol(), answer);
   const auto* const state = std::get_if<signing::NodeEpochState>(&reply.what);
   if (state != nullptr && state->record) introduce(*state->record);
-  tell(reply);
+  dispatch_event(reply);
 }
 
 // By another turn of the loop: whoever is told may end this, and its links with it.
@@ -278,7 +280,7 @@ UpdatingRoots::UpdatingRoots(NodeConnections& quorum, Options options,
       options_(std::move(options)),
       done_(std::move(done)),
       updated_{{}, std::move(answers)},
-      turn_(quorum.loop()) {
+      step_timer_(quorum.loop()) {
   const auto consider = [this](const ceremony::EpochRecord& record) {
     if (!options_.is_wanted || options_.is_wanted(record)) names_.insert(record.root);
   };
@@ -287,7 +289,7 @@ UpdatingRoots::UpdatingRoots(NodeConnections& quorum, Options options,
     if (!answer.description) continue;
     for (const DescribedRoot& root : answer.description->roots) consider(root.record);
   }
-  turn_.after(Milliseconds(0), [this] { next(); });
+  step_timer_.after(Milliseconds(0), [this] { next(); });
 }
 
 void UpdatingRoots::next() {
@@ -369,19 +371,19 @@ void UpdatingRoots::keep(const std::string& name) {
 UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Options options,
                           std::vector<NodeDescription> answers) {
   UpdatedRoots out = update_once(quorum, options, std::move(answers));
-  RosterUpdater* const keeper = quorum.keeper();
-  if (keeper == nullptr) return out;
+  RosterUpdater* const updater = quorum.roster_updater();
+  if (updater == nullptr) return out;
   const Milliseconds brief = std::min(options.timeout, Milliseconds(2000));
-  keeper->learn(quorum);
+  updater->learn(quorum);
   if (complete_answers(quorum, out.answers, brief)) {
-    options.roster = keeper->roster();
+    options.roster = updater->roster();
     out = update_once(quorum, options, std::move(out.answers));
-    keeper->learn(quorum);
+    updater->learn(quorum);
     complete_answers(quorum, out.answers, brief);
   }
-  keeper->carry_cards(quorum, out.answers, {}, brief);
+  updater->carry_cards(quorum, out.answers, {}, brief);
   for (const auto& [name, root] : out.roots) {
-    if (root.is_pinned) keeper->warn_of_unknown_members(root.record);
+    if (root.is_pinned) updater->warn_of_unknown_members(root.record);
   }
   return out;
 }

@@ -18,8 +18,8 @@
 namespace quorate::rpc {
 
 // Between the core and the wire, for every driver of it.
-signing::NodeEpochState standing_of(const Description& description,
-                                    const ceremony::EpochRecord& root);
+signing::NodeEpochState epoch_state_of(const Description& description,
+                                       const ceremony::EpochRecord& root);
 wire::v1::Ask epochs_call(const signing::Question& question);
 signing::Reply epochs_reply(const ceremony::EpochRecord& root, const home::RosterNode& node,
                             encoding::Protocol protocol, const wire::v1::Answer& answer);
@@ -50,7 +50,7 @@ class CatchingUp {
   void listen_to(Link& link);
   void introduce(const ceremony::EpochRecord& record);
   void perform(const std::vector<signing::Question>& questions);
-  void tell(const signing::CatchUpEvent& event);
+  void dispatch_event(const signing::CatchUpEvent& event);
   void on_answer(const Link& link, const wire::v1::Answer& answer);
   void settle();
 
@@ -114,7 +114,7 @@ class UpdatingRoots {
   std::set<std::string> split_;  // new ones, whose nodes were found in different epochs
   UpdatedRoots updated_;
   std::optional<CatchingUp> catching_up_;
-  Timer turn_;
+  Timer step_timer_;
 };
 
 // On a quorum's own loop. Where the quorum has a keeper, the roster learns from the nodes' cards,

@@ -34,7 +34,7 @@ Connection::Connection(asio::io_context& io, const io::TlsContext& context, Peer
       resolver_(io),
       socket_(io),
       connecting_(io) {
-  QUORATE_INVARIANT(context_.side() == io::TlsRole::client);
+  QUORATE_INVARIANT(context_.tls_role() == io::TlsRole::client);
 }
 
 // ---- Opening

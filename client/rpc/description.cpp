@@ -43,13 +43,13 @@ Result<AccessProfile> read_profile(const wire::v1::AccessProfile& message) {
     return Unexpected(malformed("a profile without a name or rules"));
   }
   const auto subject = access.find("subject");
-  const auto max_life = access.find("max_life");
-  if (subject == access.end() || !subject->is_string() || max_life == access.end() ||
-      !max_life->is_number_unsigned()) {
+  const auto max_lifetime = access.find("max_life");
+  if (subject == access.end() || !subject->is_string() || max_lifetime == access.end() ||
+      !max_lifetime->is_number_unsigned()) {
     return Unexpected(malformed("a profile without a subject or a maximum lifetime"));
   }
   AccessProfile out{message.root(), name->get<std::string>(), to_hex(ledger::profile_hash(text)),
-                    subject->get<std::string>(), max_life->get<std::uint64_t>()};
+                    subject->get<std::string>(), max_lifetime->get<std::uint64_t>()};
   if (!encoding::is_name(out.root) || !encoding::is_name(out.name)) {
     return Unexpected(malformed("a profile or root with an invalid name"));
   }
@@ -94,7 +94,7 @@ Result<Description> decode_to_show(const wire::v1::Description& message,
   out.custody_state = printable(message.custody_state());
   QUORATE_TRY(out.policies, wire::read_array<32>(message.policies(),
                                                  "the hash of its policies is not 32 bytes long"));
-  out.policy_trouble = printable(message.policy_trouble());
+  out.policy_error = printable(message.policy_trouble());
   out.checkpoint = message.checkpoint();
   out.rude = printable(message.rude());
   if (message.has_access()) {
@@ -170,7 +170,7 @@ std::vector<home::Described> heard(const std::vector<NodeDescription>& answers) 
     home::Described described{answer.node.identity, {}};
     for (const DescribedRoot& root : answer.description->roots) {
       described.records.push_back(root.bytes);
-      if (root.life.is_imported()) described.imported.push_back(root.record.root_id());
+      if (root.lifecycle.is_imported()) described.imported.push_back(root.record.root_id());
     }
     out.push_back(std::move(described));
   }

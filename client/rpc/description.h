@@ -59,7 +59,7 @@ struct DescribedRoot {
   Bytes bytes;  // of the record
   ceremony::EpochRecord record;
   OpenEnum<wire::RootState> state;
-  ceremony::RootLifecycle life{};
+  ceremony::RootLifecycle lifecycle{};
 };
 
 struct DescribedCeremony {
@@ -77,10 +77,10 @@ struct Description {
   std::string custody_state;
   std::vector<DescribedRoot> roots;
   std::vector<DescribedCeremony> ceremonies;
-  encoding::Hash policies{};        // ledger::policies_hash()
-  std::string policy_trouble = "";  // why a newer policy.toml is not in force
-  std::string checkpoint = "";      // of its ledger, a signed note; as it came, and not looked at
-  std::string rude = "";            // what a rude node did so far; empty: it is not rude
+  encoding::Hash policies{};      // ledger::policies_hash()
+  std::string policy_error = "";  // why a newer policy.toml is not in force
+  std::string checkpoint = "";    // of its ledger, a signed note; as it came, and not looked at
+  std::string rude = "";          // what a rude node did so far; empty: it is not rude
   std::optional<AccessConstraints> access = {};  // where it has profiles for access statements
   std::uint64_t refresh_every_s = 0;
   std::vector<ceremony::Waiting> waiting = {};

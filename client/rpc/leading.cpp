@@ -39,9 +39,9 @@ class Leading {
       if (link->problem()) absent_.emplace(member_id, link->problem()->message);
       links_.emplace(member_id, link);
       link->listen({[this, member_id](const std::string& reason) {
-                      tell(ceremony::Lost{member_id, reason});
+                      dispatch_event(ceremony::Lost{member_id, reason});
                     },
-                    [this, member_id] { tell(ceremony::Reconnected{member_id}); }});
+                    [this, member_id] { dispatch_event(ceremony::Reconnected{member_id}); }});
     }
   }
   Leading(const Leading&) = delete;
@@ -53,18 +53,19 @@ class Leading {
   CeremonyEnd run(ceremony::Begin begin, Milliseconds timeout) {
     timeout_ = timeout;
     set_deadline();
-    tell(ceremony::Start{begin});
-    for (const auto& [member_id, reason] : absent_) tell(ceremony::Lost{member_id, reason});
+    dispatch_event(ceremony::Start{begin});
+    for (const auto& [member_id, reason] : absent_)
+      dispatch_event(ceremony::Lost{member_id, reason});
     quorum_.run_until([this] { return end_.has_value(); });
     return *std::move(end_);
   }
 
  private:
   void set_deadline() {
-    deadline_.after(timeout_, [this] { tell(ceremony::Deadline{}); });
+    deadline_.after(timeout_, [this] { dispatch_event(ceremony::Deadline{}); });
   }
 
-  void tell(const ceremony::Event& event) {
+  void dispatch_event(const ceremony::Event& event) {
     if (end_) return;
     for (const ceremony::Action& action : leader_.handle(NodeConnections::now_ms(), event)) {
       std::visit([this](const auto& alternative) { perform(alternative); }, action);
@@ -78,9 +79,9 @@ class Leading {
       set_deadline();  // anew: finding primes may take minutes, and is no member's delay
       dealt_.after(Milliseconds(0), [this, who = action.member, deal] {
         if (deal) {
-          tell(ceremony::MessageArrived{who, *deal});
+          dispatch_event(ceremony::MessageArrived{who, *deal});
         } else {
-          tell(ceremony::Refused{who, number(deal.error().code), deal.error().message});
+          dispatch_event(ceremony::Refused{who, number(deal.error().code), deal.error().message});
         }
       });
     }
@@ -88,7 +89,7 @@ class Leading {
     if (link == links_.end()) return;
     const frost::Identifier member = action.member;
     link->second->call(ceremony_call(action.call), [this, member](const wire::v1::Answer& answer) {
-      tell(ceremony_event(member, answer));
+      dispatch_event(ceremony_event(member, answer));
     });
   }
 
@@ -99,7 +100,7 @@ class Leading {
   void perform(const ceremony::WakeAt& action) {
     const std::uint64_t now = NodeConnections::now_ms();
     wake_.after(Milliseconds(action.time_ms > now ? action.time_ms - now : 0),
-                [this] { tell(ceremony::Tick{}); });
+                [this] { dispatch_event(ceremony::Tick{}); });
   }
 
   void perform(const ceremony::Finished& action) { end_ = action; }

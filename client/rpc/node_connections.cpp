@@ -58,7 +58,7 @@ Result<std::unique_ptr<NodeConnections>> NodeConnections::make_on(
 std::unique_ptr<Link> NodeConnections::connect_to(home::RosterNode node) {
   auto link = std::make_unique<Link>(loop_, *context_, std::move(node), backoff_);
   link->overhear([this, from = link.get()](const Result<wire::v1::Answer>& answer) {
-    if (keeper_) keeper_->overhear(*this, *from, answer);
+    if (roster_updater_) roster_updater_->overhear(*this, *from, answer);
   });
   link->connect();
   return link;
@@ -77,7 +77,8 @@ Link& NodeConnections::add(home::RosterNode node) {
 
 void NodeConnections::request_cards() {
   constexpr std::uint64_t pause_ms = 60'000;
-  if (!keeper_ || (cards_requested_at_ && now_ms() < *cards_requested_at_ + pause_ms)) return;
+  if (!roster_updater_ || (cards_requested_at_ && now_ms() < *cards_requested_at_ + pause_ms))
+    return;
   cards_requested_at_ = now_ms();
   if (cards_user_ == 0) cards_user_ = new_user();
   wire::v1::Ask call;
@@ -91,11 +92,11 @@ void NodeConnections::request_cards() {
 std::vector<home::RosterNode> NodeConnections::introduced(
     const ceremony::EpochRecord& record) const {
   std::vector<home::RosterNode> out;
-  if (!keeper_) return out;
+  if (!roster_updater_) return out;
   for (const ceremony::Member& member : record.members.members) {
     const auto is_its = [&](const auto& link) { return link->node().identity == member.identity; };
     if (std::ranges::any_of(links_, is_its)) continue;
-    std::optional<home::RosterNode> node = keeper_->candidate(member.identity);
+    std::optional<home::RosterNode> node = roster_updater_->candidate(member.identity);
     if (!node) continue;
     introduced_.insert_or_assign(member.identity, *node);
     out.push_back(*std::move(node));

@@ -189,8 +189,8 @@ class NodeConnections {
   Link& add(home::RosterNode node);
 
   // From now on the roster follows the nodes' cards. Without a keeper the next three do nothing.
-  void keep_roster(std::shared_ptr<RosterUpdater> keeper) { keeper_ = std::move(keeper); }
-  RosterUpdater* keeper() const { return keeper_.get(); }
+  void keep_roster(std::shared_ptr<RosterUpdater> updater) { roster_updater_ = std::move(updater); }
+  RosterUpdater* roster_updater() const { return roster_updater_.get(); }
   // Has the nodes describe themselves beside whatever else they are asked, once a minute at most.
   // Nobody waits for it: the keeper overhears the answers.
   void request_cards();
@@ -253,7 +253,7 @@ class NodeConnections {
   Loop& loop_;
   std::vector<std::unique_ptr<Link>> links_;
   std::vector<std::unique_ptr<Link>> on_trial_;
-  std::shared_ptr<RosterUpdater> keeper_;
+  std::shared_ptr<RosterUpdater> roster_updater_;
   mutable std::map<ed25519::Point, home::RosterNode> introduced_;  // what introduced() has named
   std::optional<std::uint64_t> cards_requested_at_;
   std::size_t cards_user_ = 0;

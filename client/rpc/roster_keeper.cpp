@@ -119,8 +119,8 @@ bool RosterUpdater::take_cards_of(home::NodeRosterView& report,
 
 void RosterUpdater::come_as_guest() {
   is_guest_ = true;
-  told_ = {};
-  notices_.unknown(told_);
+  reported_unknown_ = {};
+  notices_.unknown(reported_unknown_);
 }
 
 void RosterUpdater::note(const Link& link, Known known) {
@@ -144,9 +144,9 @@ void RosterUpdater::note(const Link& link, Known known) {
     }
   }
   if (now.at.empty()) now = {};
-  if (now == told_) return;
-  told_ = std::move(now);
-  notices_.unknown(told_);
+  if (now == reported_unknown_) return;
+  reported_unknown_ = std::move(now);
+  notices_.unknown(reported_unknown_);
 }
 
 // ---- What follows from it

@@ -97,7 +97,7 @@ class RosterUpdater {
 
   std::map<ed25519::Point, Known> known_;
   std::map<ed25519::Point, bool> offers_login_;
-  Unknown told_;
+  Unknown reported_unknown_;
   bool is_guest_ = false;
 };
 

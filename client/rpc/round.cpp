@@ -17,7 +17,7 @@ Round::Round(NodeConnections& quorum, std::vector<Question> questions, Options o
   ended_ms_.resize(questions_.size(), began_ms_);
   deadline_.after(options.timeout, [this] { settle(); });
   for (std::size_t i = 0; i < questions_.size(); ++i) call(i);
-  look();
+  check_completion();
 }
 
 Round::~Round() {
@@ -33,7 +33,7 @@ void Round::call(std::size_t i) {
   link.listen({[this, i, &link](const std::string&) {
                  if (!answers_[i] && !failures_[i]) ended_ms_[i] = NodeConnections::now_ms();
                  failures_[i] = link.problem();
-                 look();
+                 check_completion();
                },
                [this, i] {
                  failures_[i].reset();
@@ -50,13 +50,13 @@ void Round::put_question(std::size_t i) {
       [this, i](const wire::v1::Answer& answer) {
         answers_[i] = answer;
         ended_ms_[i] = NodeConnections::now_ms();
-        look();
+        check_completion();
       },
       user_ * Link::lanes);
 }
 
 // By another turn of the loop: whoever is told may end this round, and its links with it.
-void Round::look() {
+void Round::check_completion() {
   if (settled_ && is_settled()) deadline_.after(Milliseconds(0), [this] { settle(); });
 }
 

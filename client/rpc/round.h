@@ -45,7 +45,7 @@ class Round {
  private:
   void call(std::size_t i);
   void put_question(std::size_t i);
-  void look();  // after whatever happened: is anybody still awaited?
+  void check_completion();  // after whatever happened: is anybody still awaited?
   bool is_settled() const;
   Result<wire::v1::Answer> result(std::size_t i) const;
   void settle();

@@ -31,7 +31,7 @@ signing::NodeReport report_of(const signing::Task& task, const ceremony::Member&
   signing::NodeReport report{member.index, name, SignerStatus::answered, 0, "", {}, {}};
   if (!answer) {
     const bool is_late = answer.error().code == Code::timed_out;
-    report.conduct = is_late ? SignerStatus::silent : SignerStatus::unreachable;
+    report.status = is_late ? SignerStatus::silent : SignerStatus::unreachable;
     report.reason = is_late ? "" : signing::fit_to_show(answer.error().message);
     return report;
   }
@@ -40,7 +40,7 @@ signing::NodeReport report_of(const signing::Task& task, const ceremony::Member&
       task.request_id, task.record.root_id()};
   const signing::Event event = signing_event(task.record, member.index, *answer);
   if (const auto* refused = std::get_if<signing::Refused>(&event)) {
-    report.conduct = SignerStatus::refused;
+    report.status = SignerStatus::refused;
     report.code = refused->code;
     report.reason = signing::fit_to_show(refused->reason);
     if (!refused->verdict.empty()) {
@@ -51,7 +51,7 @@ signing::NodeReport report_of(const signing::Task& task, const ceremony::Member&
   } else if (const auto* partial = std::get_if<signing::PartialArrived>(&event)) {
     report.verdict = signing::read_verdict(partial->verdict, expected, signing::approval_receipts);
   } else if (const auto* malformed = std::get_if<signing::MalformedAnswer>(&event)) {
-    report.conduct = SignerStatus::malformed;
+    report.status = SignerStatus::malformed;
     report.reason = signing::fit_to_show(malformed->why);
   }
   return report;
@@ -74,7 +74,7 @@ RequestPresenter::RequestPresenter(NodeConnections& quorum, Request request, Mil
     Link* const link = quorum_.find(member.identity);
     if (link == nullptr) continue;
     questions.push_back({link, commit_call(request_.task.record)});
-    asked_.push_back(member.index);
+    called_members_.push_back(member.index);
   }
   round_.emplace(quorum_, std::move(questions), Round::Options{timeout_, WaitPolicy::first_failure},
                  [this](const Answers& answers) { on_commitments(answers); });
@@ -86,13 +86,13 @@ void RequestPresenter::on_commitments(const Answers& answers) {
   Commitments found;
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (!answers[i]) continue;
-    const signing::Event event = signing_event(record, asked_[i], *answers[i]);
+    const signing::Event event = signing_event(record, called_members_[i], *answers[i]);
     const auto* arrived = std::get_if<signing::CommitmentsArrived>(&event);
     if (arrived == nullptr || arrived->fresh.pairs.empty()) continue;
     const Result<frost::Commitment> first = frost::decoded(arrived->fresh.pairs.front());
-    if (first && first->signer == asked_[i]) found.emplace(asked_[i], *first);
+    if (first && first->signer == called_members_[i]) found.emplace(called_members_[i], *first);
   }
-  asked_.clear();
+  called_members_.clear();
   std::vector<Question> questions;
   const std::uint16_t threshold = record.members.threshold;
   for (const ceremony::Member& member : record.members.members) {
@@ -106,7 +106,7 @@ void RequestPresenter::on_commitments(const Answers& answers) {
       session = session_with(found, member.index, threshold);
     }
     questions.push_back({link, sign_call(record, request_.bytes, session, request_.task.first)});
-    asked_.push_back(member.index);
+    called_members_.push_back(member.index);
   }
   round_.emplace(quorum_, std::move(questions), Round::Options{timeout_, WaitPolicy::first_failure},
                  [this](const Answers& responses) { on_answers(responses); });
@@ -115,7 +115,7 @@ void RequestPresenter::on_commitments(const Answers& answers) {
 void RequestPresenter::on_answers(const Answers& answers) {
   Reports reports;
   for (std::size_t i = 0; i < answers.size(); ++i) {
-    const ceremony::Member* const member = request_.task.record.members.find(asked_[i]);
+    const ceremony::Member* const member = request_.task.record.members.find(called_members_[i]);
     reports.push_back(report_of(request_.task, *member, answers[i]));
   }
   const auto on_reports = std::exchange(shown_, {});

@@ -38,7 +38,7 @@ class RequestPresenter {
   Request request_;
   Milliseconds timeout_;  // of each of the two rounds
   std::function<void(Reports)> shown_;
-  std::vector<frost::Identifier> asked_;  // in the order of the round's questions
+  std::vector<frost::Identifier> called_members_;  // in the order of the round's questions
   std::optional<Round> round_;
 };
 

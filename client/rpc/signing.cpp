@@ -24,7 +24,7 @@ Signing::Signing(NodeConnections& quorum, const ceremony::EpochRecord& record,
       deadline_(quorum.loop()),
       each_second_(quorum.loop()) {
   for (const auto& link : quorum_.links()) {
-    if (!may_ask(*link)) continue;
+    if (!may_call(*link)) continue;
     const home::RosterNode& node = link->node();
     if (const auto* member = record.members.find(node.identity)) {
       names_.emplace(member->index, node.name);
@@ -37,7 +37,8 @@ Signing::Signing(NodeConnections& quorum, const ceremony::EpochRecord& record,
   // A member that can't be reached may have moved, and the others may know where to.
   const auto is_lost = [](const auto& entry) { return entry.second->problem().has_value(); };
   if (std::ranges::any_of(links_, is_lost)) quorum_.request_cards();
-  if (lacks_members() && quorum_.keeper() != nullptr && quorum_.keeper()->meets_new_members())
+  if (lacks_members() && quorum_.roster_updater() != nullptr &&
+      quorum_.roster_updater()->meets_new_members())
     quorum_.request_cards();
 }
 
@@ -51,19 +52,19 @@ void Signing::listen_to(Link& link) {
                  const ed25519::Point& identity = link.node().identity;
                  if (record_.members.find(identity) != nullptr) quorum_.request_cards();
                  if (!follower_) return;
-                 tell(signing::EpochLost{identity, reason});
+                 dispatch_event(signing::EpochLost{identity, reason});
                  // Waiting helps where a node is down, but not where all of them reject this
                  // client.
                  const auto is_futile = [this](const auto& other) {
-                   return !may_ask(*other) || (other->rejection() && other->problem());
+                   return !may_call(*other) || (other->rejection() && other->problem());
                  };
                  if (others_.empty() && std::ranges::all_of(quorum_.links(), is_futile))
-                   tell(signing::Deadline{});
+                   dispatch_event(signing::Deadline{});
                },
                [this, &link] {
                  const ed25519::Point& identity = link.node().identity;
                  if (follower_) {
-                   tell(signing::EpochReconnected{identity});
+                   dispatch_event(signing::EpochReconnected{identity});
                  } else if (const auto* member = record_.members.find(identity)) {
                    send_commit_call(member->index);
                  }
@@ -85,7 +86,7 @@ Link& Signing::link_to(const ed25519::Point& node) {
 void Signing::introduce(const ceremony::EpochRecord& record) {
   if (!only_.empty()) return;
   for (const home::RosterNode& node : quorum_.introduced(record))
-    tell(signing::Introduced{node.identity, node.name});
+    dispatch_event(signing::Introduced{node.identity, node.name});
 }
 
 signing::Observer Signing::observer() {
@@ -131,7 +132,7 @@ Status Signing::begin(signing::Task task, Bytes request, Milliseconds timeout,
   first_ = task.first;
   signing::Names all;
   for (const auto& link : quorum_.links()) {
-    if (may_ask(*link)) all.emplace(link->node().identity, link->node().name);
+    if (may_call(*link)) all.emplace(link->node().identity, link->node().name);
   }
   for (const home::RosterNode& node : others_) all.emplace(node.identity, node.name);
   if (task.record != record_) task = signing::in_epoch(std::move(task), record_, all);
@@ -141,10 +142,11 @@ Status Signing::begin(signing::Task task, Bytes request, Milliseconds timeout,
   QUORATE_TRY(follower_, signing::Follower::make(std::move(task), std::move(all),
                                                  quorum_.latencies(), observer()));
   quorum_.count_signing();
-  if (lacks_members() && quorum_.keeper() != nullptr && quorum_.keeper()->meets_new_members())
+  if (lacks_members() && quorum_.roster_updater() != nullptr &&
+      quorum_.roster_updater()->meets_new_members())
     follower_->expect_introductions();
   ended_ = std::move(ended);
-  deadline_.after(timeout, [this] { tell(signing::Deadline{}); });
+  deadline_.after(timeout, [this] { dispatch_event(signing::Deadline{}); });
 
   std::map<Identifier, signing::CachedCommitment> pairs =
       quorum_.commitments().take(NodeConnections::now_ms(), record_);
@@ -152,11 +154,11 @@ Status Signing::begin(signing::Task task, Bytes request, Milliseconds timeout,
   for (const auto& [member_id, pair] : early_) pairs.insert_or_assign(member_id, pair);
   std::vector<signing::EpochLost> lost;
   for (const auto& link : quorum_.links()) {
-    if (link->problem() && may_ask(*link))
+    if (link->problem() && may_call(*link))
       lost.push_back({link->node().identity, link->problem()->message});
   }
-  tell(signing::Start{std::move(pairs)});
-  for (const signing::EpochLost& event : lost) tell(event);
+  dispatch_event(signing::Start{std::move(pairs)});
+  for (const signing::EpochLost& event : lost) dispatch_event(event);
   return Done{};
 }
 
@@ -179,16 +181,16 @@ void Signing::conclude(SigningEnd how) {
   deadline_.soon([this] {
     quorum_.commitments().give_back(follower_->task().record, follower_->leftovers());
     if (const auto* proven = follower_->proven()) quorum_.follow(proven->record);
-    if (RosterUpdater* const keeper = quorum_.keeper()) {
-      keeper->learn(quorum_);
-      keeper->warn_of_unknown_members(quorum_.newest(record_));
+    if (RosterUpdater* const updater = quorum_.roster_updater()) {
+      updater->learn(quorum_);
+      updater->warn_of_unknown_members(quorum_.newest(record_));
     }
     const auto ended = std::exchange(ended_, {});
     ended(*std::move(end_));
   });
 }
 
-void Signing::tell(const signing::EpochEvent& event) {
+void Signing::dispatch_event(const signing::EpochEvent& event) {
   if (end_) return;
   for (signing::EpochAction& action : follower_->handle(NodeConnections::now_ms(), event)) {
     std::visit([this](auto& alternative) { perform(std::move(alternative)); }, action);
@@ -208,8 +210,8 @@ void Signing::perform(signing::EpochCall&& action) {
   link.call(
       sign != nullptr ? signing_call(record, request_, *sign, first_) : commit_call(record),
       [this, attempt, member](const wire::v1::Answer& answer) {
-        tell(signing::EpochAnswered{attempt,
-                                    signing_event(follower_->record_of(attempt), member, answer)});
+        dispatch_event(signing::EpochAnswered{
+            attempt, signing_event(follower_->record_of(attempt), member, answer)});
       },
       lane(attempt));
 }
@@ -222,7 +224,7 @@ void Signing::perform(const signing::Question& action) {
         const signing::Reply reply = epochs_reply(record_, link.node(), link.protocol(), answer);
         const auto* const state = std::get_if<signing::NodeEpochState>(&reply.what);
         if (state != nullptr && state->record) introduce(*state->record);
-        tell(reply);
+        dispatch_event(reply);
       },
       lane(catching_up_lane));
 }
@@ -230,13 +232,13 @@ void Signing::perform(const signing::Question& action) {
 void Signing::perform(const signing::WakeAt& action) {
   const std::uint64_t now = NodeConnections::now_ms();
   wake_.after(Milliseconds(action.time_ms > now ? action.time_ms - now : 0),
-              [this] { tell(signing::EpochTick{}); });
+              [this] { dispatch_event(signing::EpochTick{}); });
 }
 
 void Signing::on_answer(Identifier member, const wire::v1::Answer& answer) {
   const signing::Event event = signing_event(record_, member, answer);
   if (follower_) {
-    tell(signing::EpochAnswered{0, event});
+    dispatch_event(signing::EpochAnswered{0, event});
     return;
   }
   // A refusal is not kept: the coordinator asks again, and is told then.

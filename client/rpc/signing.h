@@ -67,7 +67,7 @@ class Signing {
   using Identifier = frost::Identifier;
 
   std::size_t lane(std::size_t number) const { return user_ * Link::lanes + number; }
-  bool may_ask(const Link& link) const {
+  bool may_call(const Link& link) const {
     return only_.empty() || only_.contains(link.node().identity);
   }
   void listen_to(Link& link);
@@ -78,7 +78,7 @@ class Signing {
   }
   signing::Observer observer();
   bool wants_brief(const signing::Task& task);
-  void tell(const signing::EpochEvent& event);
+  void dispatch_event(const signing::EpochEvent& event);
   void perform(signing::EpochCall&& action);
   void perform(const signing::Question& action);
   void perform(const signing::WakeAt& action);

@@ -16,7 +16,7 @@ constexpr unsigned max_refusals = 4;
 // Limits the CPU time that one node can make the client spend on unproven claims. Verifying a
 // transcript is quadratic in its number of members. The budget covers two transcripts of the
 // maximum size, or 128 with up to eight members.
-constexpr std::size_t most_unproven_work =
+constexpr std::size_t max_unproven_work =
     std::size_t{2} * ceremony::max_members * ceremony::max_members;
 std::size_t work_of(const EpochRecord& record) {
   const std::size_t members = std::max<std::size_t>(record.members.members.size(), 8);
@@ -65,7 +65,7 @@ CatchUp::CatchUp(Search search)
     node.is_lost = search.lost.contains(identity);
     const auto described = search.described.find(identity);
     if (described == search.described.end()) continue;
-    node.standing = std::move(described->second);
+    node.epoch_state = std::move(described->second);
     node.is_outdated = false;
   }
 }
@@ -104,7 +104,7 @@ void CatchUp::on(const Reply& reply) {
     case Open::describe:
       ++node.descriptions;
       if (const auto* root_state = std::get_if<NodeEpochState>(&reply.what))
-        node.standing = *root_state;
+        node.epoch_state = *root_state;
       return;
     case Open::fetch:
       node.fetched.insert(node.about->transcript);
@@ -168,8 +168,8 @@ void CatchUp::meet_members(const EpochRecord& record) {
 std::vector<const EpochRecord*> CatchUp::claims() const {
   std::vector<const EpochRecord*> found;
   for (const auto& [identity, node] : nodes_) {
-    if (!node.standing || !node.standing->record) continue;
-    const EpochRecord& record = *node.standing->record;
+    if (!node.epoch_state || !node.epoch_state->record) continue;
+    const EpochRecord& record = *node.epoch_state->record;
     if (is_same_root(record, newest_) && is_newer(record, newest_) &&
         std::ranges::none_of(found, [&](const auto* other) { return *other == record; })) {
       found.push_back(&record);
@@ -179,10 +179,10 @@ std::vector<const EpochRecord*> CatchUp::claims() const {
   return found;
 }
 
-std::set<Point> CatchUp::witnesses(const EpochRecord& record) const {
+std::set<Point> CatchUp::reporters_of(const EpochRecord& record) const {
   std::set<Point> found;
   for (const auto& [identity, node] : nodes_) {
-    if (node.standing && node.standing->record == record) found.insert(identity);
+    if (node.epoch_state && node.epoch_state->record == record) found.insert(identity);
   }
   return found;
 }
@@ -208,7 +208,7 @@ bool CatchUp::is_rival(const EpochRecord& head) const {
 // Decides whether a claim may replace the trusted record, by the three rules in catch_up.h.
 bool CatchUp::is_proven(const EpochRecord& claim) const {
   if (certificates_.find(claim) == nullptr) return false;
-  const std::set<Point> sources = witnesses(claim);
+  const std::set<Point> sources = reporters_of(claim);
   if (has_threshold(newest_, sources)) return true;
   const auto votes = std::ranges::count_if(
       sources, [this](const Point& identity) { return !uncounted_.contains(identity); });
@@ -220,7 +220,7 @@ std::vector<const Certified*> CatchUp::candidates() const {
   std::vector<const Certified*> found;
   for (const EpochRecord* claim : claims()) {
     const Certified* const certified = certificates_.find(*claim);
-    if (certified != nullptr && (has_threshold(*claim, witnesses(*claim)) || descends(*claim))) {
+    if (certified != nullptr && (has_threshold(*claim, reporters_of(*claim)) || descends(*claim))) {
       found.push_back(certified);
     }
   }
@@ -229,8 +229,8 @@ std::vector<const Certified*> CatchUp::candidates() const {
 
 bool CatchUp::is_at(const Point& node, const EpochRecord& record) const {
   const Node& found = nodes_.at(node);
-  return !found.is_outdated && found.open != Open::describe && found.standing &&
-         found.standing->record == record;
+  return !found.is_outdated && found.open != Open::describe && found.epoch_state &&
+         found.epoch_state->record == record;
 }
 
 // Returns the oldest epoch whose transcript the node may need in order to reach `head`, or
@@ -238,8 +238,8 @@ bool CatchUp::is_at(const Point& node, const EpochRecord& record) const {
 // `max_descriptions` is offered only `head` itself, and only if it is a member.
 std::uint64_t CatchUp::lacks_from(const Point& identity, const Node& node,
                                   const EpochRecord& head) {
-  if (node.is_lost || !node.standing || !node.standing->takes_certificates) return no_epoch;
-  const NodeEpochState& root_state = *node.standing;
+  if (node.is_lost || !node.epoch_state || !node.epoch_state->takes_certificates) return no_epoch;
+  const NodeEpochState& root_state = *node.epoch_state;
   const std::optional<EpochRecord>& node_record = root_state.record;
   if (node_record && !is_newer(head, *node_record)) return no_epoch;
   const bool is_head_member = is_member(identity, head);
@@ -264,7 +264,7 @@ std::uint64_t CatchUp::lacks_from(const Point& identity, const Node& node,
 const Certified* CatchUp::next_for(const Point& identity, const Node& node, const Chain& chain) {
   if (chain.links.empty()) return nullptr;
   const std::uint64_t from = lacks_from(identity, node, chain.links.front()->record);
-  const NodeEpochState& root_state = *node.standing;
+  const NodeEpochState& root_state = *node.epoch_state;
   const Certified* oldest = nullptr;
   bool has_later_confirm = false;
   for (const Certified* link : chain.links) {
@@ -290,7 +290,7 @@ const Certified* CatchUp::next_for(const Point& identity, const Node& node, cons
 // needs. `head` is either `newest_` itself, recognised by its address, or an unproven claim.
 void CatchUp::serve(const EpochRecord& head) {
   const bool is_newest = &head == &newest_;
-  const std::set<Point> sources = witnesses(head);
+  const std::set<Point> sources = reporters_of(head);
   const bool can_sign = has_threshold(head, sources);
   // Nodes outside `head` are told to give up their shares only for the proven record or a rival.
   // The newer of two reshares of one base ends the older, whose members validate that themselves.
@@ -300,7 +300,7 @@ void CatchUp::serve(const EpochRecord& head) {
   if (!is_newest && (can_sign || has_introduced_member(head))) oldest = epoch_after(newest_, head);
   // `is_rival()` needs the transcript of the reshare from which the proven epoch came.
   const auto may_be_rival = [this](const EpochRecord* claim) {
-    return certificates_.find(*claim) != nullptr && has_threshold(*claim, witnesses(*claim));
+    return certificates_.find(*claim) != nullptr && has_threshold(*claim, reporters_of(*claim));
   };
   if (is_newest && std::ranges::any_of(claims(), may_be_rival)) {
     oldest = std::min(oldest, rivals_from(newest_));
@@ -324,8 +324,8 @@ void CatchUp::serve(const EpochRecord& head) {
     const bool is_urgent = !can_sign && is_member(identity, head);
     if (node.open != Open::nothing || (awaited_epoch >= from && !is_urgent)) continue;
     if (!is_member(identity, head) &&
-        (lacks_first(*node.standing) ? !has_confirmed_first(*node.standing, chain)
-                                     : try_other_administrators(identity, chain, head))) {
+        (lacks_first(*node.epoch_state) ? !has_confirmed_first(*node.epoch_state, chain)
+                                        : try_other_administrators(identity, chain, head))) {
       continue;
     }
     if (const Certified* const next = next_for(identity, node, chain)) {
@@ -379,14 +379,14 @@ bool CatchUp::try_other_administrators(const Point& identity, const Chain& chain
 bool CatchUp::fetch(const EpochRecord& record, const EpochRecord& head) {
   bool may_arrive = false;
   for (auto& [identity, node] : nodes_) {
-    if (node.is_lost || !node.standing || !node.standing->serves_transcripts) continue;
-    const std::optional<EpochRecord>& node_record = node.standing->record;
+    if (node.is_lost || !node.epoch_state || !node.epoch_state->serves_transcripts) continue;
+    const std::optional<EpochRecord>& node_record = node.epoch_state->record;
     if (!node_record || is_newer(record, *node_record) || node.fetched.contains(record.transcript))
       continue;
     if (&head != &newest_) {
       // Only the nodes that make an unproven claim are asked for its transcript.
       if (&record == &head && *node_record != head) continue;
-      if (node.unproven_work >= most_unproven_work) continue;
+      if (node.unproven_work >= max_unproven_work) continue;
     }
     if (node.open == Open::nothing) {
       node.about = record;
@@ -413,7 +413,7 @@ bool CatchUp::is_awaited(const Node& node) const {
     case Open::fetch:
       // Another node may have supplied the transcript already, and `is_fetching_` covers the case
       // that none has. Wait here only if a further call to this node has to follow.
-      return is_in_time && (node.is_outdated || is_newer(newest_, *node.standing->record));
+      return is_in_time && (node.is_outdated || is_newer(newest_, *node.epoch_state->record));
     case Open::activate: break;
   }
   return true;
@@ -427,7 +427,7 @@ bool CatchUp::is_settled() const {
 
 bool CatchUp::is_settled_for(const std::set<Point>& required) const {
   return !is_fetching_ && std::ranges::none_of(nodes_, [&](const auto& entry) {
-    return is_awaited(entry.second) && (entry.second.standing || required.contains(entry.first));
+    return is_awaited(entry.second) && (entry.second.epoch_state || required.contains(entry.first));
   });
 }
 

@@ -206,7 +206,7 @@ class CatchUp {
   // The kind of call that is outstanding at a node.
   enum class Open { nothing, describe, fetch, activate };
   struct Node {
-    std::optional<NodeEpochState> standing{};
+    std::optional<NodeEpochState> epoch_state{};
     bool is_outdated = true;
     bool is_lost = false;
     Open open = Open::nothing;
@@ -234,7 +234,7 @@ class CatchUp {
   // Returns the distinct reported records of this root that are newer than `newest_`, oldest first.
   std::vector<const EpochRecord*> claims() const;
   // Returns the nodes that report exactly this record as their current one.
-  std::set<Point> witnesses(const EpochRecord& record) const;
+  std::set<Point> reporters_of(const EpochRecord& record) const;
   bool is_proven(const EpochRecord& claim) const;
   bool has_introduced_member(const EpochRecord& record) const;
   void meet_members(const EpochRecord& record);

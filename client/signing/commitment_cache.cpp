@@ -85,7 +85,7 @@ CommitmentCache::NodeCommitments* CommitmentCache::shelf(const Key& key, std::ui
 
 void CommitmentCache::drop_old(std::uint64_t now_ms, NodeCommitments& cached) {
   while (!cached.pairs.empty() &&
-         now_ms - cached.pairs.front().received_ms > ceremony::commitment_life_ms) {
+         now_ms - cached.pairs.front().received_ms > ceremony::commitment_lifetime_ms) {
     cached.pairs.pop_front();
   }
   // Bound the duplicate filter by age and size. The node has dropped such old nonce pairs itself,
@@ -93,7 +93,7 @@ void CommitmentCache::drop_old(std::uint64_t now_ms, NodeCommitments& cached) {
   constexpr std::size_t max_seen = 4096;  // four times a node's maximum for one client
   for (auto& order = cached.seen_at; !order.empty(); order.pop_front()) {
     if (order.size() <= max_seen &&
-        now_ms - order.front().first <= 2 * ceremony::commitment_life_ms)
+        now_ms - order.front().first <= 2 * ceremony::commitment_lifetime_ms)
       break;
     cached.seen.erase(order.front().second);
   }

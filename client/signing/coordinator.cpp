@@ -101,10 +101,10 @@ void Coordinator::on(const PartialArrived& event) {
 void Coordinator::on(const Refused& event) {
   Node* node = find(event.node);
   if (node == nullptr) return;
-  const bool is_asked = node->state == State::asking || node->state == State::pending;
+  const bool has_open_call = node->state == State::asking || node->state == State::pending;
   // `handover_pending` is retried like `busy`, because a hand-over usually completes moments after
   // its reshare.
-  if (is_asked &&
+  if (has_open_call &&
       (is_code(event.code, Code::busy) || is_code(event.code, Code::handover_pending))) {
     come_again_later(event.node, *node, event);
     return;
@@ -122,7 +122,7 @@ void Coordinator::on(const Refused& event) {
     }
     return;
   }
-  if (!is_asked) return;  // late response
+  if (!has_open_call) return;  // late response
   // The commitments may have been forwarded undecoded. Check them before excluding the node, or a
   // malicious member could get honest nodes excluded by supplying an invalid point.
   if (node->state == State::pending && !QUORATE_PLANTED(refuser_left_out)) {

@@ -11,7 +11,7 @@ namespace {
 // request itself is the problem, and looking for another epoch is pointless.
 bool is_refused_on_its_merits(const signing::Report& report) {
   const auto refusals = std::ranges::count_if(report.nodes, [](const auto& node) {
-    return node.conduct == SignerStatus::refused && !hints_at_another_epoch(node.code);
+    return node.status == SignerStatus::refused && !hints_at_another_epoch(node.code);
   });
   return std::ssize(report.nodes) - refusals < report.threshold;
 }
@@ -52,7 +52,7 @@ std::vector<EpochAction> Follower::handle(std::uint64_t now_ms, const EpochEvent
   if (is_over_) return {};
   now_ = now_ms;
   std::visit([this](const auto& alternative) { on(alternative); }, event);
-  if (!last_word_ && !is_late_) {
+  if (!deciding_attempt_ && !is_late_) {
     if (!catch_up_ && has_others() && has_lost_its_quorum()) begin_catching_up();
     if (catch_up_) {
       attempt(catch_up_->newest());
@@ -60,7 +60,7 @@ std::vector<EpochAction> Follower::handle(std::uint64_t now_ms, const EpochEvent
       for (std::size_t i = 0; i < attempts_.size(); ++i) {
         if (record_of(i) == catch_up_->newest()) current_ = i;
       }
-      for (std::size_t i = 0; i < attempts_.size(); ++i) release_held(i);
+      for (std::size_t i = 0; i < attempts_.size(); ++i) release_deferred_refusals(i);
     }
   }
   end_if_over();
@@ -71,7 +71,7 @@ std::vector<EpochAction> Follower::handle(std::uint64_t now_ms, const EpochEvent
 void Follower::on(const Start& start) {
   started_at_ = now_;
   if (observer_.began) observer_.began(now_, attempts_.front().task());
-  tell(0, start);
+  dispatch_event(0, start);
 }
 
 void Follower::on(const EpochAnswered& answered) {
@@ -85,14 +85,14 @@ void Follower::on(const EpochAnswered& answered) {
       begin_catching_up();
     }
     // The node may only lack this epoch's transcript. A refusal would exclude it for good, so defer
-    // the refusal, once, and report the node as disconnected until `release_held()` decides.
+    // the refusal, once, and report the node as disconnected until `release_deferred_refusals()` decides.
     if (refused->code != number(Code::epoch_ahead) && target.were_behind.insert(identity).second) {
-      target.held.emplace(identity, *refused);
-      tell(answered.attempt, signing::Lost{refused->node, refused->reason});
+      target.deferred_refusals.emplace(identity, *refused);
+      dispatch_event(answered.attempt, signing::Lost{refused->node, refused->reason});
       return;
     }
   }
-  tell(answered.attempt, answered.event);
+  dispatch_event(answered.attempt, answered.event);
 }
 
 void Follower::on(const EpochLost& lost) {
@@ -101,9 +101,11 @@ void Follower::on(const EpochLost& lost) {
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
     // Drop any deferred refusal. The node is called again when it reconnects, and may still be
     // behind then, so its next refusal must be deferred too.
-    if (attempts_[i].held.erase(lost.node) > 0) attempts_[i].were_behind.erase(lost.node);
+    if (attempts_[i].deferred_refusals.erase(lost.node) > 0)
+      attempts_[i].were_behind.erase(lost.node);
     const ceremony::Member* const member = record_of(i).members.find(lost.node);
-    if (member != nullptr) tell_of(i, lost.node, signing::Lost{member->index, lost.why});
+    if (member != nullptr)
+      dispatch_connection_event(i, lost.node, signing::Lost{member->index, lost.why});
   }
 }
 
@@ -112,16 +114,19 @@ void Follower::on(const EpochReconnected& reconnected) {
   pass_on(reconnected);
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
     const ceremony::Member* const member = record_of(i).members.find(reconnected.node);
-    if (member != nullptr) tell_of(i, reconnected.node, signing::Reconnected{member->index});
+    if (member != nullptr)
+      dispatch_connection_event(i, reconnected.node, signing::Reconnected{member->index});
   }
 }
 
 // Forwards a connection event to an attempt, unless it concerns an introduced member that was met
 // only after the attempt began, and that the attempt therefore does not know.
-void Follower::tell_of(std::size_t index, const Point& identity, const signing::Event& event) {
+void Follower::dispatch_connection_event(std::size_t index, const Point& identity,
+                                         const signing::Event& event) {
   const bool is_met = catch_up_ && catch_up_->met().contains(identity);
   const auto& names = attempts_[index].task().names;
-  if (!is_met || names.contains(record_of(index).members.find(identity)->index)) tell(index, event);
+  if (!is_met || names.contains(record_of(index).members.find(identity)->index))
+    dispatch_event(index, event);
 }
 
 void Follower::on(const Introduced& introduced) {
@@ -136,26 +141,27 @@ void Follower::on(const EpochTick& tick) {
     std::optional<std::uint64_t>& due = attempts_[i].wake_at;
     if (!due || *due > now_) continue;
     due.reset();
-    tell(i, signing::Tick{});
+    dispatch_event(i, signing::Tick{});
   }
 }
 
 void Follower::on(const signing::Deadline& deadline) {
   is_late_ = true;
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
-    for (const auto& [identity, refused] : attempts_[i].held) tell(i, refused);
-    tell(i, deadline);
+    for (const auto& [identity, refused] : attempts_[i].deferred_refusals)
+      dispatch_event(i, refused);
+    dispatch_event(i, deadline);
   }
 }
 
 bool Follower::is_running(const Attempt& attempt) const {
-  return !last_word_ && !attempt.failed && !attempt.is_replaced &&
+  return !deciding_attempt_ && !attempt.failed && !attempt.is_replaced &&
          !is_newer(record_of(current_), attempt.task().record);
 }
 
 // Passes an event to a running attempt. Its calls become the follower's actions, and its wake time
 // and result are stored in the `Attempt`.
-void Follower::tell(std::size_t index, const signing::Event& event) {
+void Follower::dispatch_event(std::size_t index, const signing::Event& event) {
   Attempt& target = attempts_[index];
   if (!is_running(target)) return;
   std::vector<signing::Action> actions = target.coordinator.handle(now_, event);
@@ -172,7 +178,7 @@ void Follower::tell(std::size_t index, const signing::Event& event) {
     if (auto* failed = std::get_if<signing::Failed>(&action)) target.failed = std::move(*failed);
     if (auto* finished = std::get_if<Finished>(&action)) {
       target.finished = std::move(*finished);
-      last_word_ = index;
+      deciding_attempt_ = index;
       signed_at_ = now_;
     }
   }
@@ -248,30 +254,30 @@ void Follower::attempt(const EpochRecord& record) {
   if (observer_.began) observer_.began(now_, next);
   const std::size_t index = attempts_.size();
   attempts_.push_back({*std::move(created)});
-  tell(index, Start{});
+  dispatch_event(index, Start{});
   for (const auto& [identity, reason] : lost_) {
     const ceremony::Member* const member = record.members.find(identity);
-    if (member != nullptr) tell(index, signing::Lost{member->index, reason});
+    if (member != nullptr) dispatch_event(index, signing::Lost{member->index, reason});
   }
 }
 
 // Resolves an attempt's deferred refusals. A member that has caught up is reported as reconnected,
 // which makes the coordinator repeat its call. If nothing more can be done for a member, its
 // refusal is delivered.
-void Follower::release_held(std::size_t index) {
+void Follower::release_deferred_refusals(std::size_t index) {
   Attempt& waiting = attempts_[index];
   // If the transcript is still missing, a member that is currently disconnected may yet supply it.
   const bool may_arrive = catch_up_->certificates().find(waiting.task().record) == nullptr &&
                           std::ranges::any_of(lost_, [&](const auto& entry) {
                             return waiting.task().record.members.find(entry.first) != nullptr;
                           });
-  for (auto& [identity, refused] : std::exchange(waiting.held, {})) {
+  for (auto& [identity, refused] : std::exchange(waiting.deferred_refusals, {})) {
     if (catch_up_->is_at(identity, waiting.task().record)) {
-      tell(index, signing::Reconnected{refused.node});
+      dispatch_event(index, signing::Reconnected{refused.node});
     } else if (catch_up_->is_settled() && !may_arrive) {
-      tell(index, refused);
+      dispatch_event(index, refused);
     } else {
-      waiting.held.emplace(identity, std::move(refused));
+      waiting.deferred_refusals.emplace(identity, std::move(refused));
     }
   }
 }
@@ -314,10 +320,11 @@ std::optional<std::size_t> Follower::failure() const {
 // Emits the final action once the result is decided. A signature is delayed by up to `linger_ms`
 // while lagging members are still being updated.
 void Follower::end_if_over() {
-  if (!last_word_) last_word_ = failure();
-  if (!last_word_) return;
-  Attempt& last = attempts_[*last_word_];
-  if (last.finished && !last.held.empty() && !is_late_ && now_ < signed_at_ + linger_ms) {
+  if (!deciding_attempt_) deciding_attempt_ = failure();
+  if (!deciding_attempt_) return;
+  Attempt& last = attempts_[*deciding_attempt_];
+  if (last.finished && !last.deferred_refusals.empty() && !is_late_ &&
+      now_ < signed_at_ + linger_ms) {
     std::set<Point> needed = last.were_behind;
     for (const auto& [signer, verdict] : last.finished->verdicts) {
       needed.insert(last.task().record.members.find(signer)->identity);
@@ -326,10 +333,10 @@ void Follower::end_if_over() {
   }
   // The coordinator was told that the lagging members were disconnected. Report their real status.
   auto& reports = last.finished ? last.finished->nodes : last.failed->report.nodes;
-  for (const auto& [identity, refused] : last.held) {
+  for (const auto& [identity, refused] : last.deferred_refusals) {
     auto& report = *std::ranges::find(reports, refused.node, &NodeReport::node);
     const bool has_caught_up = catch_up_->is_at(identity, last.task().record);
-    report.conduct = has_caught_up ? SignerStatus::answered : SignerStatus::refused;
+    report.status = has_caught_up ? SignerStatus::answered : SignerStatus::refused;
     report.code = has_caught_up ? 0 : refused.code;
     if (has_caught_up) report.reason.clear();
   }
@@ -349,7 +356,7 @@ void Follower::plan_wake() {
   if (!catch_up_ && has_others()) consider(started_at_ + poll_others_ms);
   if (attempts_[current_].failed && now_ < started_at_ + slow_node_wait_ms)
     consider(started_at_ + slow_node_wait_ms);
-  if (last_word_) consider(signed_at_ + linger_ms);
+  if (deciding_attempt_) consider(signed_at_ + linger_ms);
   for (const Attempt& candidate : attempts_) {
     if (is_running(candidate) && candidate.wake_at) consider(*candidate.wake_at);
   }
@@ -358,17 +365,17 @@ void Follower::plan_wake() {
 }
 
 const Certified* Follower::certified() const {
-  return *last_word_ == 0 ? nullptr : catch_up_->certificates().find(task().record);
+  return *deciding_attempt_ == 0 ? nullptr : catch_up_->certificates().find(task().record);
 }
 
 const Certified* Follower::proven() const {
-  if (attempts_[*last_word_].finished) return certified();
+  if (attempts_[*deciding_attempt_].finished) return certified();
   return current_ == 0 ? nullptr : catch_up_->certificates().find(record_of(current_));
 }
 
 std::vector<UnusedCommitment> Follower::leftovers() const {
-  const Attempt& last = attempts_[*last_word_];
-  if (!last.finished && *last_word_ != current_) return {};
+  const Attempt& last = attempts_[*deciding_attempt_];
+  if (!last.finished && *deciding_attempt_ != current_) return {};
   return last.coordinator.leftovers();
 }
 

@@ -131,7 +131,7 @@ class Follower {
   // The next four methods may be called only after `Finished` or `Failed`.
   //
   // Returns the task of the attempt that produced the result.
-  const signing::Task& task() const { return attempts_[*last_word_].task(); }
+  const signing::Task& task() const { return attempts_[*deciding_attempt_].task(); }
   // Returns the signed transcript for `task()`, or nullptr if that is the first attempt. After a
   // failure its record may be unproven.
   const Certified* certified() const;
@@ -149,7 +149,7 @@ class Follower {
     std::optional<std::uint64_t> wake_at{};
     // The deferred refusals of members that are behind. While these members catch up, the
     // coordinator is told that they are disconnected, so that it does not exclude them.
-    std::map<Point, signing::Refused> held{};
+    std::map<Point, signing::Refused> deferred_refusals{};
     // Members that have had a refusal deferred. Their next refusal is delivered at once.
     std::set<Point> were_behind{};
     std::optional<Finished> finished{};
@@ -170,15 +170,16 @@ class Follower {
   void on(const EpochTick& tick);
   void on(const signing::Deadline& deadline);
 
-  void tell(std::size_t index, const signing::Event& event);
+  void dispatch_event(std::size_t index, const signing::Event& event);
   void pass_on(const CatchUpEvent& event);
   void begin_catching_up();
   bool has_others() const;
   bool has_lost_its_quorum() const;
   bool needs_more_members(const Attempt& attempt) const;
-  void tell_of(std::size_t index, const Point& identity, const signing::Event& event);
+  void dispatch_connection_event(std::size_t index, const Point& identity,
+                                 const signing::Event& event);
   void attempt(const EpochRecord& record);
-  void release_held(std::size_t index);
+  void release_deferred_refusals(std::size_t index);
   bool is_running(const Attempt& attempt) const;
   std::optional<std::size_t> failure() const;
   void end_if_over();
@@ -194,7 +195,7 @@ class Follower {
   Names introduced_;  // introductions that arrived before `catch_up_` existed
   bool expects_introductions_ = false;
   // The attempt whose result is returned, once that is decided.
-  std::optional<std::size_t> last_word_;
+  std::optional<std::size_t> deciding_attempt_;
   std::uint64_t now_ = 0;
   std::uint64_t started_at_ = 0;
   std::uint64_t signed_at_ = 0;

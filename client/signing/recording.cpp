@@ -87,7 +87,7 @@ void put(encoding::Writer& out, const signing::PartialArrived& event) {
     out.blob(event.proof->body).raw(event.proof->signature);
   } else if (event.brief) {
     const ceremony::IndexInSlice& slice = event.brief->slice;
-    out.u32(slice.size).raw(slice.root).u32(slice.place).count(slice.path.size());
+    out.u32(slice.size).raw(slice.root).u32(slice.leaf_index).count(slice.path.size());
     for (const encoding::Hash& hash : slice.path) out.raw(hash);
     out.raw(event.brief->named_r);
   }
@@ -123,7 +123,7 @@ void put(encoding::Writer& out, const signing::Deadline& /*event*/) {
 void put(encoding::Writer& out, const signing::NodeReport& report) {
   out.u16(report.node.number())
       .blob(bytes_of(report.name))
-      .u8(static_cast<std::uint8_t>(report.conduct))
+      .u8(static_cast<std::uint8_t>(report.status))
       .u32(report.code)
       .blob(bytes_of(report.reason))
       .blob(report.evidence ? ByteView(report.evidence->partial.body) : ByteView())
@@ -262,7 +262,7 @@ Result<Event> read_brief(encoding::Reader& in) {
   ceremony::Brief& brief = std::get<signing::PartialArrived>(event).brief.emplace();
   QUORATE_TRY(brief.slice.size, in.u32("size"));
   QUORATE_TRY(brief.slice.root, in.array<32>("root"));
-  QUORATE_TRY(brief.slice.place, in.u32("place"));
+  QUORATE_TRY(brief.slice.leaf_index, in.u32("place"));
   QUORATE_TRY(const std::uint16_t count, in.count(ceremony::slice_path_limit, "path"));
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const encoding::Hash hash, in.array<32>("path"));
@@ -284,11 +284,11 @@ Result<Event> read_refused(encoding::Reader& in) {
   return Event(std::move(event));
 }
 
-template <typename Trouble>
-Result<Event> read_trouble(encoding::Reader& in) {
+template <typename FailureEvent>
+Result<Event> read_failure_event(encoding::Reader& in) {
   QUORATE_TRY(const Identifier node, read_node(in));
   QUORATE_TRY(std::string reason, read_text(in, "why"));
-  return Event(Trouble{node, std::move(reason)});
+  return Event(FailureEvent{node, std::move(reason)});
 }
 
 Result<Event> read_event(encoding::Reader& in) {
@@ -300,8 +300,8 @@ Result<Event> read_event(encoding::Reader& in) {
     case EventTag::proof: return read_proof(in);
     case EventTag::brief: return read_brief(in);
     case EventTag::refused: return read_refused(in);
-    case EventTag::malformed: return read_trouble<signing::MalformedAnswer>(in);
-    case EventTag::lost: return read_trouble<signing::Lost>(in);
+    case EventTag::malformed: return read_failure_event<signing::MalformedAnswer>(in);
+    case EventTag::lost: return read_failure_event<signing::Lost>(in);
     case EventTag::reconnected: {
       QUORATE_TRY(const Identifier node, read_node(in));
       return Event(signing::Reconnected{node});

@@ -25,7 +25,7 @@ std::string_view name(SignerStatus signer_status) {
 }
 
 std::string text(const NodeReport& report) {
-  std::string out = report.name + ' ' + std::string(name(report.conduct));
+  std::string out = report.name + ' ' + std::string(name(report.status));
   if (report.code != 0) out += ": " + code_name(report.code);
   if (!report.reason.empty()) out += ": " + report.reason;
   return out;
@@ -38,7 +38,7 @@ std::string Report::summary() const {
        {SignerStatus::refused, SignerStatus::lied, SignerStatus::unreachable, SignerStatus::silent,
         SignerStatus::unstable, SignerStatus::malformed, SignerStatus::not_asked}) {
     const auto count = std::ranges::count_if(
-        nodes, [&](const NodeReport& node) { return node.conduct == signer_status; });
+        nodes, [&](const NodeReport& node) { return node.status == signer_status; });
     if (count > 0) out += ", " + std::to_string(count) + ' ' + std::string(name(signer_status));
   }
   return out;
@@ -59,35 +59,35 @@ std::string pairs(std::size_t count) {
   return std::to_string(count) + (count == 1 ? " commitment" : " commitments");
 }
 
-std::string said(const signing::Task& /*task*/, const signing::Start& event) {
+std::string format_one_event(const signing::Task& /*task*/, const signing::Start& event) {
   return "start, with " + pairs(event.cached.size()) + " in hand";
 }
-std::string said(const signing::Task& task, const signing::CommitmentsArrived& event) {
+std::string format_one_event(const signing::Task& task, const signing::CommitmentsArrived& event) {
   return who(task, event.node) + " sent " + pairs(event.fresh.pairs.size());
 }
-std::string said(const signing::Task& task, const signing::PartialArrived& event) {
+std::string format_one_event(const signing::Task& task, const signing::PartialArrived& event) {
   return who(task, event.node) + " sent a partial signature" +
          (event.proof ? " and its proof" : "");
 }
-std::string said(const signing::Task& task, const signing::Refused& event) {
+std::string format_one_event(const signing::Task& task, const signing::Refused& event) {
   std::string text = who(task, event.node) + " refused: " + signing::code_name(event.code) + " (" +
                      signing::fit_to_show(event.reason) + ")";
   if (event.wait_s > 0) text += ", to be asked again in " + std::to_string(event.wait_s) + " s";
   return text;
 }
-std::string said(const signing::Task& task, const signing::MalformedAnswer& event) {
+std::string format_one_event(const signing::Task& task, const signing::MalformedAnswer& event) {
   return who(task, event.node) + " sent what does not decode: " + signing::fit_to_show(event.why);
 }
-std::string said(const signing::Task& task, const signing::Lost& event) {
+std::string format_one_event(const signing::Task& task, const signing::Lost& event) {
   return who(task, event.node) + " is lost: " + signing::fit_to_show(event.why);
 }
-std::string said(const signing::Task& task, const signing::Reconnected& event) {
+std::string format_one_event(const signing::Task& task, const signing::Reconnected& event) {
   return who(task, event.node) + " is back";
 }
-std::string said(const signing::Task& /*task*/, const signing::Tick& /*event*/) {
+std::string format_one_event(const signing::Task& /*task*/, const signing::Tick& /*event*/) {
   return "the time has come";
 }
-std::string said(const signing::Task& /*task*/, const signing::Deadline& /*event*/) {
+std::string format_one_event(const signing::Task& /*task*/, const signing::Deadline& /*event*/) {
   return "the caller's patience is over";
 }
 
@@ -116,7 +116,8 @@ std::string done(const signing::Task& /*task*/, const signing::Failed& action) {
 }  // namespace
 
 std::string formatted(const signing::Task& task, const signing::Event& event) {
-  return std::visit([&task](const auto& alternative) { return said(task, alternative); }, event);
+  return std::visit(
+      [&task](const auto& alternative) { return format_one_event(task, alternative); }, event);
 }
 
 std::string formatted(const signing::Task& task, const signing::Action& action) {

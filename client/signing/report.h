@@ -89,10 +89,10 @@ ReportedVerdict read_verdict(ByteView signed_verdict, const ledger::ReceiptConte
 struct NodeReport {
   frost::Identifier node;
   std::string name;
-  SignerStatus conduct;
+  SignerStatus status;
   std::uint32_t code;  // a refusal's code as on the wire (see `code_of_number()`), or 0
   std::string reason;  // the node's reason or a local error, in printable ASCII; may be empty
-  std::optional<WrongPartial> evidence;         // set if `conduct` is `lied`
+  std::optional<WrongPartial> evidence;         // set if `status` is `lied`
   std::optional<ReportedVerdict> verdict = {};  // set if the node sent a verdict
   std::uint32_t wait_s = 0;                     // the wait that a refusal requested
 };

@@ -158,7 +158,7 @@ void SignerPool::leave_out(Identifier node_id, SignerStatus signer_status, std::
                            std::uint32_t code) {
   Node& node = nodes_.at(node_id);
   node.state = State::excluded;
-  node.conduct = signer_status;
+  node.status = signer_status;
   node.reason = std::move(reason);
   node.code = code;
 }
@@ -208,19 +208,19 @@ std::vector<NodeReport> SignerPool::node_reports(SignerStatus unanswered_status)
     if (auto evidence = evidence_.extract(member.index))
       report.evidence = std::move(evidence.mapped());
     if (node.state == State::excluded) {
-      report.conduct = node.conduct;
+      report.status = node.status;
       report.wait_s = node.wait_s;
       report.code = node.code;
       report.reason = node.reason;
     } else if (node.lost) {
-      report.conduct = SignerStatus::unreachable;
+      report.status = SignerStatus::unreachable;
       report.reason = *node.lost;
     } else if (node.state == State::idle && unanswered_status == SignerStatus::silent) {
-      report.conduct = SignerStatus::refused;  // The node was still busy at the deadline.
+      report.status = SignerStatus::refused;  // The node was still busy at the deadline.
       report.code = node.code;
       report.reason = node.reason;
     } else if (node.state == State::asking || node.state == State::pending) {
-      report.conduct = unanswered_status;
+      report.status = unanswered_status;
     }
     reports.push_back(std::move(report));
   }
@@ -233,7 +233,7 @@ Outcome SignerPool::outcome() const {
   const auto unwilling = std::count_if(nodes_.begin(), nodes_.end(), [](const auto& entry) {
     const Node& node = entry.second;
     return node.state == State::excluded &&
-           (node.conduct == SignerStatus::refused || node.conduct == SignerStatus::lied);
+           (node.status == SignerStatus::refused || node.status == SignerStatus::lied);
   });
   const auto others = static_cast<std::ptrdiff_t>(nodes_.size()) - unwilling;
   return unwilling == 0 || others >= threshold() ? Outcome::too_few_nodes : Outcome::refused;
@@ -287,10 +287,10 @@ std::optional<std::uint64_t> Latencies::median_ms(const ed25519::Point& node) co
   return *middle;
 }
 
-bool Pauses::take_turn(const std::string& node, std::uint64_t now_ms) {
-  RetryState& turn = retry_states_[node];
-  if (now_ms < turn.at_ms) return false;
-  turn = {now_ms + turn.pause_ms, std::min(2 * turn.pause_ms, longest_ms_)};
+bool Pauses::claim_attempt(const std::string& node, std::uint64_t now_ms) {
+  RetryState& retry_state = retry_states_[node];
+  if (now_ms < retry_state.at_ms) return false;
+  retry_state = {now_ms + retry_state.pause_ms, std::min(2 * retry_state.pause_ms, longest_ms_)};
   return true;
 }
 

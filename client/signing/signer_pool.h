@@ -83,8 +83,8 @@ class SignerPool {
     unsigned busy_answers = 0;
     // The number of sessions that the node aborted; see `stale_answers_limit`.
     unsigned stale_answers = 0;
-    std::optional<std::string> lost = {};           // the connection error, while disconnected
-    SignerStatus conduct = SignerStatus::answered;  // the status to report if excluded
+    std::optional<std::string> lost = {};          // the connection error, while disconnected
+    SignerStatus status = SignerStatus::answered;  // the status to report if excluded
     std::uint32_t code = 0;
     std::string reason = {};
     std::optional<ReportedVerdict> verdict = {};
@@ -161,7 +161,7 @@ class Pauses {
 
   // Returns whether the action may run now for `node`, and if so starts the next pause. The first
   // use is allowed at once. Pauses then double from `first_ms` up to `longest_ms`.
-  bool take_turn(const std::string& node, std::uint64_t now_ms);
+  bool claim_attempt(const std::string& node, std::uint64_t now_ms);
 
  private:
   struct RetryState {

@@ -156,16 +156,16 @@ void check_node(const NodeStatus& node, Checks& out) {
     out.push_back({Level::problem, CheckCode::custody,
                    name + " has no keys available: " + node.custody_state, read_log(name), owner});
   }
-  if (!node.policy_trouble.empty()) {
+  if (!node.policy_error.empty()) {
     out.push_back({Level::problem, CheckCode::policy_not_loaded,
-                   name + " could not load its newer files: " + node.policy_trouble,
+                   name + " could not load its newer files: " + node.policy_error,
                    "quorate-node check " + folder_of({name}), owner});
   }
   for (const wire::HealthFault& fault : node.faults) {
     const wire::HealthCode& code = fault.code;
     if (is_of_dates(fault) || code == wire::FaultCode::clock_off)
       continue;  // they have checks of their own
-    Check check{Level::problem, code, name + ": " + fault.words, read_log(name), owner};
+    Check check{Level::problem, code, name + ": " + fault.message, read_log(name), owner};
     if (code == wire::FaultCode::older_release) {
       check.next = "sudo apt install --only-upgrade quorate-node";
     } else if (code == wire::FaultCode::disk_unwritable) {
@@ -253,17 +253,18 @@ void check_members(const StatusReport& report, Checks& out) {
   std::set<std::string> unknown;
   std::map<std::pair<std::string, std::string>, RootList> unusable;  // by node and why
   for (const RootStatus& root : report.roots) {
-    if (!root.life.is_in_use()) continue;
+    if (!root.lifecycle.is_in_use()) continue;
     for (const MemberStatus& member : root.members) {
-      const bool has_notice = std::ranges::any_of(root.life.notices, [&](const Notice& notice) {
-        return notice.node == member.name && notice.code.text() == member.problem;
-      });
+      const bool has_notice =
+          std::ranges::any_of(root.lifecycle.notices, [&](const Notice& notice) {
+            return notice.node == member.name && notice.code.text() == member.problem;
+          });
       const auto node = std::ranges::find(report.nodes, member.name, &status::NodeStatus::name);
       const bool is_fault =
           node != report.nodes.end() &&
           std::ranges::count(node->faults, wire::HealthCode::from_text(member.problem),
                              &wire::HealthFault::code) > 0;
-      if (!member.is_asked) {
+      if (!member.was_queried) {
         unknown.insert(member.name);
       } else if (!member.is_usable && !member.is_node_at_fault && !has_notice && !is_fault) {
         unusable[{member.name, member.problem}].push_back(root.record.root);
@@ -320,7 +321,7 @@ void check_independence(const StatusReport& report, Checks& out) {
 
 Check advice_on_trial(const std::string& root, const Notice& notice) {
   Check check{notice.weight == status::Weight::note ? Level::note : Level::problem, notice.code,
-              "root " + root + ": " + notice.words, "quorate-node policy check DIR",
+              "root " + root + ": " + notice.message, "quorate-node policy check DIR",
               "each operator"};
   if (notice.code == NoticeCode::trial_administrators) {
     check.next = "quorate-node admit DIR NAME --role administrator --role operator";
@@ -337,7 +338,7 @@ Check advice_on_trial(const std::string& root, const Notice& notice) {
     check.next = "quorate revoke --renew";
     check.who = administrator;
   } else if (notice.code == NoticeCode::trial_own_key) {
-    check = {Level::problem, notice.code, "you or your key are revoked: " + notice.words,
+    check = {Level::problem, notice.code, "you or your key are revoked: " + notice.message,
              "quorate revoke --list", you};
   } else if (notice.code == NoticeCode::trial_renewal) {
     check.next = "quorate revoke --renew && quorate krl make";
@@ -376,7 +377,7 @@ void advise_operators(Checks& checks) {
 
 void check_notices(const RootStatus& root, std::uint64_t now_s, Checks& out) {
   const std::string& name = root.record.root;
-  for (const Notice& notice : root.life.notices) {
+  for (const Notice& notice : root.lifecycle.notices) {
     if (is_trial(notice)) {
       out.push_back(advice_on_trial(name, notice));
       continue;
@@ -385,10 +386,10 @@ void check_notices(const RootStatus& root, std::uint64_t now_s, Checks& out) {
     const bool is_decided = notice.code == NoticeCode::drill || notice.code == NoticeCode::retiring;
     const bool is_far_off = notice.code == NoticeCode::few_reshares_left ||
                             (notice.code == NoticeCode::certificate_ends &&
-                             root.life.certificate_until_s > now_s + certificate_urgent_s);
+                             root.lifecycle.certificate_until_s > now_s + certificate_urgent_s);
     Check check{is_decided || is_far_off ? Level::note : Level::problem, notice.code,
-                "root " + name + ": " + notice.words, command_in(notice.words, "quorate status"),
-                administrator};
+                "root " + name + ": " + notice.message,
+                command_in(notice.message, "quorate status"), administrator};
     if (notice.code == NoticeCode::shares_old) check.next = "quorate root refresh " + name;
     if (is_decided) check.next = check.who = "";
     out.push_back(std::move(check));
@@ -418,7 +419,7 @@ void check_spare_nodes(const StatusReport& report, Checks& out) {
   RootList by_design;
   RootList sound;
   for (const RootStatus& root : report.roots) {
-    if (!root.life.is_in_use()) continue;
+    if (!root.lifecycle.is_in_use()) continue;
     const bool has_all = root.usable() == root.members.size();
     if (root.survives() == 0) {
       (has_all ? by_design : worn).push_back(root.record.root);
@@ -462,17 +463,17 @@ void check_default_roots(const Facts& facts, Checks& out) {
       return candidate.record.root == chosen.root;
     });
     const bool is_known = root != report.roots.end();
-    if (is_known ? root->life.is_in_use() : !is_all_seen) continue;
+    if (is_known ? root->lifecycle.is_in_use() : !is_all_seen) continue;
     out.push_back({Level::problem, CheckCode::default_root,
                    "the default " + chosen.key + " is " + chosen.root +
-                       (is_known ? ", which is " + formatted(root->life.state)
+                       (is_known ? ", which is " + formatted(root->lifecycle.state)
                                  : ", and there is no such root"),
                    "quorate defaults " + chosen.key + "=", you});
   }
 }
 
 Check advice_on_date(const wire::HealthFault& fault) {
-  Check check{Level::problem, fault.code, fault.words, "quorate revoke --renew", administrator};
+  Check check{Level::problem, fault.code, fault.message, "quorate revoke --renew", administrator};
   if (fault.code == wire::FaultCode::list_overdue || fault.code == wire::FaultCode::list_ends) {
     check.next =
         "sudo systemctl start quorate-renew.service && sudo systemctl enable --now "
@@ -583,7 +584,7 @@ void check_clocks(const Facts& facts, Checks& out) {
     const auto off =
         std::ranges::find(node.faults, wire::FaultCode::clock_off, &wire::HealthFault::code);
     if (off == node.faults.end()) continue;
-    out.push_back({Level::problem, off->code, node.name + ": " + off->words, set_clock,
+    out.push_back({Level::problem, off->code, node.name + ": " + off->message, set_clock,
                    operators_of({node.name})});
   }
   if (is_compared && out.size() == before)
@@ -668,11 +669,11 @@ void check_policies(const Facts& facts, Checks& out) {
   for (const Difference& difference : report.differences)
     out.push_back(advice_on(difference, facts));
   if (report.has_unnamed_differences()) {
-    std::vector<std::string> sides;
-    for (const auto& [hash, nodes] : report.policies()) sides.push_back(joined(nodes));
+    std::vector<std::string> node_groups;
+    for (const auto& [hash, nodes] : report.policies()) node_groups.push_back(joined(nodes));
     out.push_back({report.may_differ_by_roots() ? Level::note : Level::problem,
                    CheckCode::policies_differ,
-                   "the profiles of " + joined(sides, " differ from those of "),
+                   "the profiles of " + joined(node_groups, " differ from those of "),
                    "quorate-node policy diff POLICY-A POLICY-B", "the operators"});
   }
   if (report.do_policies_agree() &&
@@ -705,7 +706,7 @@ void check_lists(const Facts& facts, Checks& out) {
   std::set<std::string> reported;
   for (const status::NodeStatus& node : report.nodes) {
     for (const wire::HealthFault& fault : node.faults) {
-      if (!is_of_dates(fault) || !reported.insert(fault.words).second) continue;
+      if (!is_of_dates(fault) || !reported.insert(fault.message).second) continue;
       Check check = advice_on_date(fault);
       if (std::ranges::count(of_newest, fault.code, &wire::HealthFault::code) == 0) {
         check.what = node.name + ": " + check.what;
@@ -728,7 +729,7 @@ void check_lists(const Facts& facts, Checks& out) {
          "the trust bundle lasts until " + ceremony::format_minute(newest.bundle_expires)});
   }
   const bool can_revoke = std::ranges::any_of(report.roots, [](const RootStatus& root) {
-    return root.life.is_in_use() && root.record.purpose == "revocation";
+    return root.lifecycle.is_in_use() && root.record.purpose == "revocation";
   });
   if (can_revoke && newest.lists.empty()) {
     out.push_back(

@@ -67,7 +67,7 @@ NodeStatus node_status(const rpc::NodeDescription& answer, const SeenHeads& head
   node.custody_state = description.custody_state;
   node.version = description.version;
   node.policies = to_hex(description.policies);
-  node.policy_trouble = description.policy_trouble;
+  node.policy_error = description.policy_error;
   node.rude = description.rude;
   node.unaccepted = unaccepted_at(node.name, description.waiting, now_s);
   node.health = description.health;
@@ -111,7 +111,7 @@ Holder holder_of(const ceremony::EpochRecord& record, const rpc::NodeDescription
     if (!is_same_root(root.record, record)) continue;
     holder.record = root.record;
     holder.state = root.state;
-    holder.life = root.life;
+    holder.lifecycle = root.lifecycle;
     break;
   }
   return holder;
@@ -185,15 +185,15 @@ RootStatus root_status(const home::Roster& roster, const rpc::UpdatedRoot& updat
     std::string problem = member_problem(record, answer == answers.end() ? nullptr : &*answer);
     if (answer == answers.end()) {
       holders.push_back({name_of(roster, member.identity), true, problem});
-      holders.back().is_asked = false;
+      holders.back().was_queried = false;
     } else if (problem.empty()) {
       problem = fault_code(report, answer->node.name, record.root);
     }
     const bool is_usable = problem.empty();
     root.members.push_back({name_of(roster, member.identity), is_usable, std::move(problem)});
     MemberStatus& added = root.members.back();
-    added.is_asked = answer != answers.end();
-    if (!added.is_asked) continue;
+    added.was_queried = answer != answers.end();
+    if (!added.was_queried) continue;
     add_successor(root, *answer);
     added.is_node_at_fault =
         !is_usable &&
@@ -201,7 +201,7 @@ RootStatus root_status(const home::Roster& roster, const rpc::UpdatedRoot& updat
          added.problem == fault_code(report, answer->node.name, "") ||
          is_reported_for_all(answer->description->health, added.problem));
   }
-  root.life = life_of(record, updated.is_imported, holders, report.now_s);
+  root.lifecycle = compute_lifecycle(record, updated.is_imported, holders, report.now_s);
   return root;
 }
 
@@ -230,7 +230,7 @@ std::vector<status::Cosigner> cosigners_of(const home::Home& home, const home::R
 std::string problem_of(const NodeStatus& node) {
   if (!node.blames.empty()) return "it lied: it signed a wrong partial signature";
   if (!node.problem.empty() && node.problem != node.custody_state) return node.problem;
-  return node.policy_trouble.empty() ? "" : "its newer policy.toml is not in force";
+  return node.policy_error.empty() ? "" : "its newer policy.toml is not in force";
 }
 
 status::Node shown(const NodeStatus& node) {
@@ -259,7 +259,7 @@ status::Root shown(const RootStatus& root) {
                    static_cast<std::uint32_t>(root.members.size()),
                    static_cast<std::uint32_t>(root.usable()),
                    {},
-                   root.life};
+                   root.lifecycle};
   for (const MemberStatus& member : root.members) {
     if (!member.is_usable) out.missing.push_back({member.name, member.problem});
   }
@@ -275,7 +275,7 @@ std::string name_of(const home::Roster& roster, const ed25519::Point& identity) 
 }
 
 bool RootStatus::fails_a_trial() const {
-  return std::ranges::any_of(life.notices, [](const Notice& notice) {
+  return std::ranges::any_of(lifecycle.notices, [](const Notice& notice) {
     return is_trial(notice) && notice.weight != Weight::note;
   });
 }
@@ -309,7 +309,8 @@ std::vector<std::string> StatusReport::turning_away() const {
 
 bool StatusReport::is_partial() const {
   return !turning_away().empty() || std::ranges::any_of(roots, [](const RootStatus& root) {
-    return root.life.is_in_use() && !std::ranges::all_of(root.members, &MemberStatus::is_asked);
+    return root.lifecycle.is_in_use() &&
+           !std::ranges::all_of(root.members, &MemberStatus::was_queried);
   });
 }
 
@@ -367,13 +368,13 @@ std::uint64_t time_of_most(const std::vector<rpc::NodeDescription>& answers, std
 
 bool StatusReport::may_differ_by_roots() const {
   // Where every node names its profiles, the rest are profiles of roots that some don't hold.
-  const bool is_told = std::ranges::all_of(
+  const bool is_reported_by_all = std::ranges::all_of(
       nodes, [](const NodeStatus& node) { return !node.shows_policy() || node.caller; });
   const bool has_same_members = std::ranges::all_of(roots, [&](const auto& root) {
     return std::ssize(root.members) ==
            std::ranges::count(nodes, false, &NodeStatus::is_without_root);
   });
-  return is_told && !has_same_members;
+  return is_reported_by_all && !has_same_members;
 }
 
 rpc::UpdatedRoots inspect(rpc::NodeConnections& quorum, const home::Home& home,
@@ -413,9 +414,9 @@ std::string stale_roster_reason(
   return {};
 }
 
-StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
-                   const rpc::UpdatedRoots& seen, std::uint64_t now_s, const SeenHeads& heads,
-                   const BlameFiles& blames) {
+StatusReport build_report(const ed25519::Point& client, const home::Roster& roster,
+                          const rpc::UpdatedRoots& seen, std::uint64_t now_s,
+                          const SeenHeads& heads, const BlameFiles& blames) {
   const std::vector<rpc::NodeDescription>& answers = seen.answers;
   StatusReport report;
   report.now_s = now_s;
@@ -452,7 +453,7 @@ StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
            wire::refusing(node.faults, "") != nullptr;
   });
   std::ranges::stable_sort(report.roots, {}, [](const RootStatus& root) {
-    return std::pair(!root.life.is_in_use(), root.survives());
+    return std::pair(!root.lifecycle.is_in_use(), root.survives());
   });
   return report;
 }

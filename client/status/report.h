@@ -31,9 +31,9 @@ struct NodeStatus {
   std::string custody;
   std::string custody_state;
   std::string version;
-  std::string policies;        // hash of its profiles, in hex
-  std::string policy_trouble;  // why a newer policy.toml is not in force; else empty
-  std::string rude;            // what it did so far, where it was told to be rude; else empty
+  std::string policies;      // hash of its profiles, in hex
+  std::string policy_error;  // why a newer policy.toml is not in force; else empty
+  std::string rude;          // what it did so far, where it was told to be rude; else empty
   std::optional<ledger::Checkpoint> ledger;  // none where it showed none that holds
   std::string ledger_problem;                // what is wrong with it; else empty
   bool is_rewritten = false;                 // it is smaller than before, or another
@@ -64,7 +64,7 @@ struct MemberStatus {
   std::string problem;  // why it can't sign with this root
   // The problem is its node's, and the same for every root: it is away, or has no keys, or a fault.
   bool is_node_at_fault = false;
-  bool is_asked = true;
+  bool was_queried = true;
 };
 
 // What some of a root's members say of the root that replaces it.
@@ -81,7 +81,7 @@ struct RootStatus {
   ceremony::EpochRecord record;
   std::vector<MemberStatus> members;
   bool is_pinned = false;  // false: told by nodes, and not looked at closer
-  Lifecycle life = {};
+  Lifecycle lifecycle = {};
   std::vector<NamedSuccessor> successors = {};  // one entry for each thing that is said
 
   bool fails_a_trial() const;  // its notices say which
@@ -141,9 +141,9 @@ rpc::UpdatedRoots inspect(rpc::NodeConnections& quorum, const home::Home& home,
 
 // `client` is our own identity key. A clock is off where it differs from the median of the nodes'
 // and `now_s`.
-StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
-                   const rpc::UpdatedRoots& seen, std::uint64_t now_s, const SeenHeads& heads,
-                   const BlameFiles& blames = {});
+StatusReport build_report(const ed25519::Point& client, const home::Roster& roster,
+                          const rpc::UpdatedRoots& seen, std::uint64_t now_s,
+                          const SeenHeads& heads, const BlameFiles& blames = {});
 
 // The median of the nodes' clocks and ours.
 std::uint64_t time_of_most(const std::vector<rpc::NodeDescription>& answers, std::uint64_t own_s);

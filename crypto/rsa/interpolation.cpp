@@ -29,9 +29,9 @@ Fraction interpolate(const Modulus& modulus, const Powers& known, std::uint16_t 
   Fraction out;
   for (const auto& [index, coefficient] : lagrange(known, at, delta)) {
     const bool in_denominator = coefficient.is_negative();
-    Integer& side = in_denominator ? out.denominator : out.numerator;
-    side = modulus.product(
-        side, modulus.power(known.at(index), in_denominator ? -coefficient : coefficient));
+    Integer& fraction_part = in_denominator ? out.denominator : out.numerator;
+    fraction_part = modulus.product(
+        fraction_part, modulus.power(known.at(index), in_denominator ? -coefficient : coefficient));
   }
   return out;
 }

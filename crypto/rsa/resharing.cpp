@@ -185,8 +185,9 @@ Result<Sharing> next_sharing(const Change& change, const SubDeals& deals) {
     for (const auto& [dealer, weight] : weighting.weights) {
       const Integer power =
           committed_power(change, modulus, {{}, dealer, receiver}, deals.at(dealer));
-      Integer& side = weight.is_negative() ? key.denominator : key.numerator;
-      side = modulus.product(side, modulus.power(power, weight.is_negative() ? -weight : weight));
+      Integer& fraction_part = weight.is_negative() ? key.denominator : key.numerator;
+      fraction_part = modulus.product(
+          fraction_part, modulus.power(power, weight.is_negative() ? -weight : weight));
     }
     // If the previous sharing is invalid, the denominator may have no inverse. The key then becomes
     // zero, which `check_sharing()` rejects.

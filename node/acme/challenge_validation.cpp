@@ -176,7 +176,7 @@ class ChallengeValidation::State {
   }
 
   Step query(const std::string& name, RecordType type) {
-    asked_ = name;
+    queried_name_ = name;
     const std::string display_name =
         type == RecordType::a || type == RecordType::aaaa ? target_text() : name;
     if (!prober::is_dns_name(name))
@@ -190,21 +190,21 @@ class ChallengeValidation::State {
 
   // Where the search for CAA goes on: within the widest base that holds the name, if one does.
   std::optional<std::string> parent_to_query() const {
-    const std::size_t dot = asked_.find('.');
+    const std::size_t dot = queried_name_.find('.');
     if (dot == std::string::npos) return std::nullopt;
-    std::string parent = asked_.substr(dot + 1);
+    std::string parent = queried_name_.substr(dot + 1);
     const auto is_in_scope = [this](const std::string& name) {
       return x509::covers(task_.scope,
                           x509::Base{x509::NameType::host, Bytes(name.begin(), name.end())});
     };
-    if (is_in_scope(asked_) && !is_in_scope(parent)) return std::nullopt;
+    if (is_in_scope(queried_name_) && !is_in_scope(parent)) return std::nullopt;
     return parent;
   }
 
   Step take_caa(const prober::Answer& answer) {
     if (const auto* reason = std::get_if<Failure>(&answer)) {
       if (QUORATE_PLANTED(caa_fails_open)) return seek_proof();
-      return refuse(query_error(*reason, "the CAA records of " + asked_));
+      return refuse(query_error(*reason, "the CAA records of " + queried_name_));
     }
     const auto* found = std::get_if<prober::CaaSet>(&answer);
     if (found == nullptr) return refuse(misfit());
@@ -214,7 +214,7 @@ class ChallengeValidation::State {
   }
 
   Step after_caa(const std::vector<prober::Caa>& records) {
-    const Status allowed = check_caa(task_, records, asked_);
+    const Status allowed = check_caa(task_, records, queried_name_);
     return allowed ? seek_proof() : refuse(allowed.error());
   }
 
@@ -227,9 +227,10 @@ class ChallengeValidation::State {
 
   Step take_texts(const prober::Answer& answer) {
     if (const auto* reason = std::get_if<Failure>(&answer))
-      return refuse(query_error(*reason, "the TXT records of " + asked_));
+      return refuse(query_error(*reason, "the TXT records of " + queried_name_));
     const auto* found = std::get_if<prober::Texts>(&answer);
-    return found != nullptr ? conclude(check_texts(task_, *found, asked_)) : refuse(misfit());
+    return found != nullptr ? conclude(check_texts(task_, *found, queried_name_))
+                            : refuse(misfit());
   }
 
   Step resolve() {
@@ -350,7 +351,7 @@ class ChallengeValidation::State {
   std::uint32_t last_id_ = 0;
   std::map<std::uint32_t, std::optional<RecordType>> under_way_;  // no type: a connection
 
-  std::string asked_;                 // in the last query
+  std::string queried_name_;          // in the last query
   std::vector<Bytes> found_;          // the target's addresses
   std::optional<Error> query_error_;  // of A or AAAA
   bool was_checked_ = false;          // for a planted bug alone
@@ -396,7 +397,7 @@ Status Validations::begin(Wanted wanted, const validation::Settings& settings, c
                                 std::to_string(limits.of_a_client) + " at a time");
   const std::uint64_t key = ++last_number_;
   const acme::Method method = wanted.task.method;
-  running_.emplace(key, Running{wanted.tag, wanted.client, wanted.order, wanted.place, method,
+  running_.emplace(key, Running{wanted.tag, wanted.client, wanted.order, wanted.name_index, method,
                                 time.monotonic_ms + validation::validation_limit_ms,
                                 limits.connections_per_minute,
                                 validation::ChallengeValidation(settings, std::move(wanted.task))});
@@ -459,7 +460,7 @@ void Validations::end(std::uint64_t key, const Result<validation::ProofFound>& o
     const acme::Seen seen{running.method, time.unix_s, outcome->address};
     actions_.ended.push_back(
         {running.tag, running.method,
-         acme::sign_validation_result(identity_, running.order, running.place, seen)});
+         acme::sign_validation_result(identity_, running.order, running.name_index, seen)});
   } else {
     actions_.ended.push_back({running.tag, running.method, refuse(outcome.error())});
   }

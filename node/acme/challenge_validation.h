@@ -146,7 +146,7 @@ class Validations {
     std::uint64_t tag;
     ByteArray<32> client;
     acme::OrderId order;
-    std::size_t place;
+    std::size_t name_index;
     validation::Task task;
   };
 
@@ -167,7 +167,7 @@ class Validations {
     std::uint64_t tag;
     ByteArray<32> client;
     acme::OrderId order;
-    std::size_t place;
+    std::size_t name_index;
     acme::Method method;
     std::uint64_t deadline_ms;
     std::size_t connections_per_minute;  // the limit when it began

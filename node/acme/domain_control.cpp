@@ -11,17 +11,17 @@ Status check_own_stamp(const acme::Order& order, const ed25519::Point& self) {
   return fail(Code::order_invalid, "this node has not stamped the order");
 }
 
-Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& self,
-                       const ceremony::MemberSet& members, const Demand& demand) {
+Status check_validators(const acme::Evidence& evidence, const ed25519::Point& self,
+                        const ceremony::MemberSet& members, const Demand& demand) {
   // Those that are no members count for nothing, but would be stored with the approval.
-  if (evidence.witnesses.size() > 2 * members.members.size()) {
+  if (evidence.validations.size() > 2 * members.members.size()) {
     return fail(Code::evidence_malformed,
                 "the ACME evidence lists more than twice as many nodes as the root has members");
   }
   QUORATE_CHECK(acme::verify_validation_results(evidence));
-  const auto is_member = [&](const acme::Identity& witness) {
+  const auto is_member = [&](const acme::Identity& validator) {
     return std::ranges::any_of(members.members, [&](const ceremony::Member& member) {
-      return member.identity.bytes() == witness;
+      return member.identity.bytes() == validator;
     });
   };
   const std::vector<acme::Identity> counted =

@@ -19,7 +19,7 @@ struct Demand {
 
 // `evidence_malformed` for more than twice as many witnesses as members; `signature_invalid` for
 // any wrong validation result; then `control_unproven`.
-Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& self,
-                       const ceremony::MemberSet& members, const Demand& demand);
+Status check_validators(const acme::Evidence& evidence, const ed25519::Point& self,
+                        const ceremony::MemberSet& members, const Demand& demand);
 
 }  // namespace quorate::node

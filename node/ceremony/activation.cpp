@@ -148,7 +148,7 @@ Status Activation::check_is_for_own_root(const Certified& certified) {
       fail(Code::root_exists, "this node has another root called " + proposal.root);
   if (const StoredRoot* own = roots_.find(proposal.root)) {
     if (!has_key || !is_same_root(certified.claimed, own->record)) return name_conflict;
-    if (proposal.is_imported() == own->life.is_imported()) return Done{};
+    if (proposal.is_imported() == own->lifecycle.is_imported()) return Done{};
     return fail(Code::base_differs,
                 "the proposal and this node disagree on whether the root was imported");
   }
@@ -189,7 +189,7 @@ CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRo
                                 " somebody else has its identity key";
     // The mark is also the only reference to this epoch's share key, which must be destroyed later.
     QUORATE_TRY(const bool is_marked, store_.marks().has(Mark::forgotten, certified.id));
-    const bool is_newest = own != nullptr && epoch > own->life.forgotten_epoch;
+    const bool is_newest = own != nullptr && epoch > own->lifecycle.forgotten_epoch;
     if (!is_marked && (is_newest || custody_.has_key(key).value_or(true))) {
       roots_.mark_stale(record.root);
       QUORATE_CHECK(context_.durably(

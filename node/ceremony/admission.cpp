@@ -36,7 +36,7 @@ Status check_follows_own(const StoredRoot& own, const Proposal& proposal) {
   // A base that is newer than the node's record is accepted without proof. The ceremony completes
   // only if a threshold of members deal from it, and at least one of them is assumed honest.
   const EpochRecord base = base_of(proposal);
-  if (!is_same_root(base, own.record) || proposal.follows_import != own.life.is_imported() ||
+  if (!is_same_root(base, own.record) || proposal.follows_import != own.lifecycle.is_imported() ||
       (base != own.record && !is_newer(base, own.record))) {
     return other_base(own);
   }
@@ -98,7 +98,7 @@ Status check_has_base(const StoredRoot* own, const Proposal& proposal) {
   if (own == nullptr)
     return fail(Code::base_differs, "this node has no root called " + proposal.root);
   QUORATE_CHECK(own->check_share());
-  if (base_of(proposal) != own->record || proposal.follows_import != own->life.is_imported()) {
+  if (base_of(proposal) != own->record || proposal.follows_import != own->lifecycle.is_imported()) {
     return other_base(*own);
   }
   // A node that still awaits a hand-over could not pass on what the earlier members knew.

@@ -74,10 +74,10 @@ class ConsentCheck {
   // Returns the name of the member of `operators` who has this key, if any.
   using FindOperator = std::function<std::optional<std::string>(const ssh::PublicKey&)>;
 
-  // `config` and `held_trust` must outlive this object.
-  ConsentCheck(const config::NodeConfig& config, revocation::TrustStore& held_trust,
+  // `config` and `trust_store` must outlive this object.
+  ConsentCheck(const config::NodeConfig& config, revocation::TrustStore& trust_store,
                FindOperator find_operator)
-      : config_(config), trust_store_(held_trust), find_operator_(std::move(find_operator)) {}
+      : config_(config), trust_store_(trust_store), find_operator_(std::move(find_operator)) {}
 
   // Checks that at least `administrators_needed` distinct administrators signed `body`. Keys that
   // `signer()` maps to one name count once. Every signature must be valid. An unknown or revoked

@@ -50,13 +50,13 @@ class Ceremonies {
   // All references must outlive this object. Only a node that follows a root needs `find_operator`.
   Ceremonies(const config::NodeConfig& config, const ed25519::SigningKey& identity,
              store::Store& store, custody::Custody& custody, Journal& journal,
-             revocation::TrustStore& held_trust, ConsentCheck::FindOperator find_operator = {})
+             revocation::TrustStore& trust_store, ConsentCheck::FindOperator find_operator = {})
       : config_(config),
         identity_(identity),
         store_(store),
         custody_(custody),
         journal_(journal),
-        consent_(config, held_trust, std::move(find_operator)),
+        consent_(config, trust_store, std::move(find_operator)),
         keys_(store, custody) {}
 
   // Loads the roots. Call it once, before use. Fails with `io`.

@@ -64,7 +64,7 @@ Status CeremonyContext::check_fits(const Proposal& proposal) {
                 "the key of this node's share is not visible in the token yet");
   }
   QUORATE_TRY(const bool is_forgotten, store_.marks().has(Mark::forgotten, ceremony::id(proposal)));
-  if (is_forgotten || proposal.not_before < own->life.refuses_before) {
+  if (is_forgotten || proposal.not_before < own->lifecycle.refuses_before) {
     return fail(Code::rolled_back,
                 "this node runs on an old copy of its database, and refuses proposals from before "
                 "its start at " +
@@ -172,7 +172,8 @@ Status CeremonyContext::write_share_given_up(CeremonyRow& row) {
 Status CeremonyContext::write_end_of_older(const std::string& root, const EpochRecord* current) {
   roots_.mark_stale(root);
   if (const StoredRoot* own = roots_.find(root)) {
-    QUORATE_TRY(std::optional<CeremonyRow> previous, store_.ceremonies().find(own->life.ceremony));
+    QUORATE_TRY(std::optional<CeremonyRow> previous,
+                store_.ceremonies().find(own->lifecycle.ceremony));
     if (previous) QUORATE_CHECK(write_share_given_up(*previous));
   }
   // Later epochs survive too, because a node that catches up one epoch at a time may already be

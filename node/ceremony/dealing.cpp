@@ -236,8 +236,8 @@ CeremonyReply Dealing::confirm(CeremonyRow row, const EpochRecord& record,
     QUORATE_CHECK(store_.marks().put({store::Mark::receive_key_to_destroy, row.id, row.root}));
     if (const StoredRoot* own = roots_.find(row.root);
         own != nullptr && QUORATE_PLANTED(share_destroyed_at_confirm)) {
-      QUORATE_CHECK(
-          store_.marks().put({store::Mark::share_key_to_destroy, own->life.ceremony, row.root}));
+      QUORATE_CHECK(store_.marks().put(
+          {store::Mark::share_key_to_destroy, own->lifecycle.ceremony, row.root}));
     }
     // Auditors expect a deal event before a confirm, so a node that did not deal logs an empty one.
     if (!has_dealt) QUORATE_CHECK(context_.write_event(row.id, CeremonyEvent::deal, epoch, {}));

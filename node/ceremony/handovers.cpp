@@ -50,7 +50,8 @@ Result<bool> HandOvers::check_may_give(const Give& call) {
   if (row == rows.end()) {
     // Until the node activates the reshare, it still signs and accepts revocation lists in the old
     // epoch. A note given now could miss those.
-    if (QUORATE_PLANTED(note_at_deal) && root->share && root->life.handovers.empty()) return false;
+    if (QUORATE_PLANTED(note_at_deal) && root->share && root->lifecycle.handovers.empty())
+      return false;
     return fail(Code::epoch_behind, "this node has not seen the signed transcript of that reshare");
   }
   if (row->state == Row::State::done) return true;
@@ -123,7 +124,7 @@ Result<ceremony::HandoverNote> HandOvers::own_note(const Give& call, std::uint64
   QUORATE_TRY(const statement::ListRoots trusted, trust_store_.trusted_list_roots());
   for (const auto& [root_id, key] : trusted) note.list_roots.insert(key);
   if (const StoredRoot* root = find_root(call.root)) {
-    for (const ceremony::TakenRetirement& accepted : root->life.retirements) {
+    for (const ceremony::TakenRetirement& accepted : root->lifecycle.retirements) {
       const bool is_over =
           accepted.retirement.what == ceremony::Retirement::What::drill && accepted.ends <= now_s;
       if (!is_over && !accepted.is_taken_back) note.retirements.insert(encode(accepted.retirement));
@@ -429,7 +430,7 @@ Answered<MissingParts> HandOvers::take(const ed25519::Point& client, const Take&
   std::optional<Collection> collection;
   if (auto existing = collections_.extract(client)) collection = std::move(existing.mapped());
   if (!call.notes.empty()) {
-    QUORATE_TRY(collection, choose_notes(*row, call.notes, now_s, shared.held));
+    QUORATE_TRY(collection, choose_notes(*row, call.notes, now_s, shared.stored_changes));
   } else if (!collection || collection->transcript != call.transcript) {
     return refuse(Code::part_gone,
                   "this node has no hand-over notes from this client: send them first");

@@ -60,14 +60,14 @@ class HandOvers {
   // The signed changes that this node has stored, and a callback that imports a pack of further
   // ones.
   struct Changes {
-    const changes::ChangeSet* held;  // Null if the node follows no root.
+    const changes::ChangeSet* stored_changes;  // Null if the node follows no root.
     std::function<Result<bool>(ByteView pack)> take;
   };
 
   // All arguments must outlive this object.
   HandOvers(const ed25519::SigningKey& identity, store::Store& store,
-            revocation::TrustStore& held_trust, Ceremonies& ceremonies)
-      : identity_(identity), store_(store), trust_store_(held_trust), ceremonies_(ceremonies) {}
+            revocation::TrustStore& trust_store, Ceremonies& ceremonies)
+      : identity_(identity), store_(store), trust_store_(trust_store), ceremonies_(ceremonies) {}
 
   // Returns this node's signed note, or one part. Fails with `epoch_behind` if the client must
   // first deliver the reshare's signed transcript, with `handover_pending` if this node is not

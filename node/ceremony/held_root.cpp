@@ -25,11 +25,11 @@ Status read_retirements(store::Store& store, StoredRoot& root) {
                                                    retirement->from, retirement->until});
     const bool is_taken_back = std::any_of(
         rows.begin(), rows.end(), [&](const auto& other) { return other.body == take_back_body; });
-    root.life.retirements.push_back({*retirement, row.ends, is_taken_back});
+    root.lifecycle.retirements.push_back({*retirement, row.ends, is_taken_back});
     if (row.is_done) root.state = StoredRoot::State::retired;
   }
   std::stable_sort(
-      root.life.retirements.begin(), root.life.retirements.end(),
+      root.lifecycle.retirements.begin(), root.lifecycle.retirements.end(),
       [](const auto& a, const auto& b) { return a.retirement.from < b.retirement.from; });
   return Done{};
 }
@@ -61,20 +61,22 @@ Result<StoredRoot> read_stored_root(store::Store& store, const store::RootRow& r
       QUORATE_TRY(root.share->verification_share, dkg::evaluate(*commitments, self->index));
     }
   }
-  QUORATE_TRY(const auto made_by, store.ceremonies().find(row.ceremony));
-  if (made_by) {
-    const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(made_by->proposal);
+  QUORATE_TRY(const auto creating_ceremony, store.ceremonies().find(row.ceremony));
+  if (creating_ceremony) {
+    const Result<ceremony::Proposal> proposal =
+        ceremony::decode_proposal(creating_ceremony->proposal);
     if (!proposal) return damaged;
-    root.life.kind = proposal->kind_byte();
-    root.life.not_before = proposal->not_before;
+    root.lifecycle.kind = proposal->kind_byte();
+    root.lifecycle.not_before = proposal->not_before;
   }
-  QUORATE_TRY(root.life.forgotten_epoch, greatest_marked(store, store::Mark::forgotten, row.name));
+  QUORATE_TRY(root.lifecycle.forgotten_epoch,
+              greatest_marked(store, store::Mark::forgotten, row.name));
   QUORATE_TRY(root.timed_until, greatest_marked(store, store::Mark::timed, row.name));
   QUORATE_CHECK(read_retirements(store, root));
   QUORATE_TRY(const auto handovers, store.handovers().of_root(row.root_id));
   for (const store::HandOverRow& handover : handovers) {
     if (handover.state == store::HandOverRow::State::waiting)
-      root.life.handovers.push_back({handover.transcript, handover.since_s});
+      root.lifecycle.handovers.push_back({handover.transcript, handover.since_s});
   }
   return root;
 }
@@ -111,7 +113,7 @@ Status StoredRoot::check_share() const {
 }
 
 Status StoredRoot::check_handed_over() const {
-  if (life.handovers.empty()) return Done{};
+  if (lifecycle.handovers.empty()) return Done{};
   return fail(Code::handover_pending,
               "this node waits to learn from the former members of root " + record.root +
                   " what is revoked, released or retired: `quorate root handover " + record.root +
@@ -133,7 +135,7 @@ custody::RsaShareRef StoredRoot::rsa_share() const {
 
 const TakenRetirement* StoredRoot::turned_off_by(std::uint64_t now_s) const {
   const TakenRetirement* last = nullptr;
-  for (const TakenRetirement& accepted : life.retirements) {
+  for (const TakenRetirement& accepted : lifecycle.retirements) {
     if (accepted.is_taken_back || now_s < accepted.retirement.from) continue;
     if (accepted.retirement.what == Retirement::What::retire || now_s < accepted.ends)
       last = &accepted;
@@ -143,7 +145,7 @@ const TakenRetirement* StoredRoot::turned_off_by(std::uint64_t now_s) const {
 
 const TakenRetirement* StoredRoot::retirement_due(std::uint64_t now_s) const {
   if (state == State::retired) return nullptr;
-  for (const TakenRetirement& accepted : life.retirements) {
+  for (const TakenRetirement& accepted : lifecycle.retirements) {
     const bool is_permanent = accepted.retirement.what == Retirement::What::retire;
     if (is_permanent && !accepted.is_taken_back && now_s >= accepted.ends) return &accepted;
   }
@@ -152,13 +154,13 @@ const TakenRetirement* StoredRoot::retirement_due(std::uint64_t now_s) const {
 
 std::uint64_t StoredRoot::refresh_due(std::uint64_t every_s, std::uint64_t now_s) const {
   // Whoever imported a key has seen all of its first shares, so a refresh is due immediately.
-  const bool is_import_epoch = life.kind == static_cast<std::uint8_t>(ceremony::Kind::import);
+  const bool is_import_epoch = lifecycle.kind == static_cast<std::uint8_t>(ceremony::Kind::import);
   if (state != State::active || (every_s == 0 && !is_import_epoch)) return 0;
   // A stored time far in the future was written while the clocks were wrong. It is ignored, so that
   // it can't postpone refreshes.
   const std::uint64_t latest = now_s + statement::clock_skew_s;
   const std::uint64_t old_at =
-      is_import_epoch || life.not_before > latest ? 1 : life.not_before + every_s;
+      is_import_epoch || lifecycle.not_before > latest ? 1 : lifecycle.not_before + every_s;
   return std::max(old_at,
                   timed_until > latest + ceremony::timed_refresh_window_s ? 0 : timed_until);
 }
@@ -231,7 +233,7 @@ void StoredRoots::poll_share_key(StoredRoot& root, std::uint64_t now_ms) {
   }
   if (*is_visible == (root.state == StoredRoot::State::active)) return;
   root.state = *is_visible ? StoredRoot::State::active : StoredRoot::State::rolled_back;
-  root.life.refuses_before = *is_visible ? 0 : started_s_;
+  root.lifecycle.refuses_before = *is_visible ? 0 : started_s_;
   has_changed_ = true;
   if (const Status share = root.check_share(); !share) {
     QUORATE_REACHED("ceremonies: rolled back");
@@ -246,7 +248,7 @@ void StoredRoots::follow_root(const std::string& root, StoredRoot* next, std::ui
     // The key is unchanged, so the token's last response still applies. Querying it again would
     // block all replicas.
     next->state = before->state;
-    next->life.refuses_before = before->life.refuses_before;
+    next->lifecycle.refuses_before = before->lifecycle.refuses_before;
     next->key_unseen_since_ms = before->key_unseen_since_ms;
     return;
   }
@@ -267,7 +269,7 @@ void StoredRoots::note_key_at_replica(StoredRoot& root, bool is_visible, std::ui
     if (!since_ms) return;
     since_ms.reset();
     root.state = StoredRoot::State::active;
-    root.life.refuses_before = 0;
+    root.lifecycle.refuses_before = 0;
     custody_.forget(root.share->key());
     has_changed_ = true;
     return;
@@ -279,7 +281,7 @@ void StoredRoots::note_key_at_replica(StoredRoot& root, bool is_visible, std::ui
     has_changed_ = true;
   } else if (now_ms - *since_ms >= key_timeout_ms) {
     root.state = StoredRoot::State::rolled_back;
-    root.life.refuses_before = started_s_;
+    root.lifecycle.refuses_before = started_s_;
     alarms_.push_back(root.check_share().error().message);
     has_changed_ = true;
   }

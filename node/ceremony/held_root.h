@@ -33,7 +33,7 @@ struct StoredRoot {
   State state;
   // The root's lifecycle, with all retirements sorted by `from`. Its clients and `refresh_due` are
   // not filled in here.
-  ceremony::RootLifecycle life{};
+  ceremony::RootLifecycle lifecycle{};
   std::uint64_t timed_until = 0;  // The `not_after` of the last refresh without administrators.
 
   // This node's sealed share, and the public data needed to use it.

@@ -38,7 +38,7 @@ CeremonyAnswer greeting(const store::CeremonyRow& row) {
 // is already stored gets its earlier response without further checks.
 CeremonyReply Ceremonies::on(const ceremony::call::Open& call) {
   QUORATE_TRY(const Proposal proposal, ceremony::decode_proposal(call.proposal));
-  if (!call.operator_word.empty() && !proposal.needs_operators() && !config_.follow) {
+  if (!call.operator_confirmation.empty() && !proposal.needs_operators() && !config_.follow) {
     return refuse(
         Code::malformed,
         "malformed ceremony request: a ceremony of this kind takes no operator's signature");
@@ -67,7 +67,7 @@ CeremonyReply Ceremonies::on(const ceremony::call::Open& call) {
   if (proposal.needs_operators() || consent_.proposer(consents)) {
     QUORATE_CHECK(add_operator(
         {id, std::string(name(proposal.kind)), proposal.root, call.proposal, proposal.not_after},
-        call.operator_word, consents));
+        call.operator_confirmation, consents));
   }
   return begin(proposal, consents);
 }

@@ -40,7 +40,7 @@ CeremonyReply Ceremonies::on(const ceremony::call::Retire& call) {
   store::RetirementRow row{retirement.root_id, call.retirement, retirement.until};
   Consents consents;
   if (takes_back) {
-    const Result<store::Consent> consent = consent_.own_operator(id, call.operator_word);
+    const Result<store::Consent> consent = consent_.own_operator(id, call.operator_confirmation);
     if (!consent && consent.error().code == Code::io) return refuse(consent.error());
     if (!consent)
       return refuse(Code::operator_missing,
@@ -60,7 +60,7 @@ CeremonyReply Ceremonies::on(const ceremony::call::Retire& call) {
     const std::uint64_t not_after = std::min(retirement.until, now_s + ceremony::max_window_s);
     QUORATE_CHECK(
         add_operator({id, std::string(name(retirement.what)), *root, call.retirement, not_after},
-                     call.operator_word, consents));
+                     call.operator_confirmation, consents));
     if (retirement.what == Retirement::What::retire)
       row.ends = std::max(row.ends, now_s + config_.retire_wait_s);
   }
@@ -105,7 +105,7 @@ Status Ceremonies::retire(const StoredRoot& root, const ceremony::TakenRetiremen
                                        record.members.epoch, body));
     QUORATE_CHECK(store_.retirements().put({record.root_id(), body, accepted.ends, true}));
     QUORATE_CHECK(store_.roots().put(
-        {record.root, record.root_id(), root.life.ceremony, encode(record), std::nullopt}));
+        {record.root, record.root_id(), root.lifecycle.ceremony, encode(record), std::nullopt}));
     return context_.write_end_of_older(record.root, nullptr);
   });
 }

@@ -182,7 +182,7 @@ Status TokenKeys::before_making(KeyKind kind, const store::CeremonyRow& row) {
   sql::Server* const server = store_.database().server();
   if (server == nullptr) return Done{};
   if (!QUORATE_PLANTED(hello_outside_turn)) QUORATE_CHECK(server->check_lock());
-  made_.emplace(Key{kind, row.id}, row.not_after);
+  created_keys_.emplace(Key{kind, row.id}, row.not_after);
   return Done{};
 }
 
@@ -223,7 +223,7 @@ Status TokenKeys::confirm_reads() {
 
 Status TokenKeys::destroy(const Key& key) {
   QUORATE_CHECK(custody_.destroy(custody::key_of_ceremony(key.first, key.second)));
-  made_.erase(key);
+  created_keys_.erase(key);
   return Done{};
 }
 
@@ -242,9 +242,9 @@ Status TokenKeys::destroy_marked_of(KeyKind kind) {
   return overall;
 }
 
-Status TokenKeys::destroy_made(std::uint64_t now_s) {
+Status TokenKeys::destroy_created(std::uint64_t now_s) {
   std::vector<Key> keys;
-  for (const auto& [key, not_after] : made_) {
+  for (const auto& [key, not_after] : created_keys_) {
     QUORATE_TRY(const bool is_over, is_useless(key, now_s >= not_after));
     if (is_over) keys.push_back(key);
   }
@@ -259,7 +259,7 @@ Status TokenKeys::destroy_made(std::uint64_t now_s) {
 void TokenKeys::destroy_marked(std::uint64_t now_s) {
   const Status shares = destroy_marked_of(KeyKind::share);
   const Status receive_keys = destroy_marked_of(KeyKind::ceremony);
-  const Status created = destroy_made(now_s);
+  const Status created = destroy_created(now_s);
   are_keys_left_ = !shares || !receive_keys || !created;
 }
 

@@ -146,14 +146,14 @@ class TokenKeys {
   Result<bool> is_useless(const Key& key, bool has_expired);
   Status destroy(const Key& key);
   Status destroy_marked_of(custody::KeyKind kind);
-  Status destroy_made(std::uint64_t now_s);
+  Status destroy_created(std::uint64_t now_s);
   Status confirm_reads();
 
   store::Store& store_;
   custody::Custody& custody_;
   std::set<std::pair<store::Mark, encoding::Hash>> destroyed_;  // Destroyed but still marked.
   // The keys that this replica may have created, each with its ceremony's `not_after`.
-  std::map<Key, std::uint64_t> made_;
+  std::map<Key, std::uint64_t> created_keys_;
   bool are_keys_left_ = false;
 };
 

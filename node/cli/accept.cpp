@@ -142,7 +142,7 @@ Result<std::vector<Bytes>> sign_ids(OwnerProcess& signer, const Ids& ids) {
 
 Result<Bytes> read_signature_file(const std::string& file) {
   QUORATE_TRY(const std::string text, read_text(file, Pipes::read));
-  if (const auto saved = ceremony::decode_waiting_file(text)) return saved->operator_word;
+  if (const auto saved = ceremony::decode_waiting_file(text)) return saved->operator_confirmation;
   QUORATE_TRY(const ssh::Sshsig parsed, ssh::Sshsig::parse_armour(text));
   return parsed.blob();
 }
@@ -169,7 +169,7 @@ Result<int> deliver(const Arguments& arguments, OperatorDecision decision, const
                 << "\n";
       decided.push_back(id);
     } else {
-      tell("refused" + which + ": " + *answer);
+      print_notice("refused" + which + ": " + *answer);
     }
   }
   await_removal(waiting, decided);

@@ -50,7 +50,7 @@ Result<TriedChange> try_change(const fs::path& directory, const Planner& planner
         then.error().code,
         "nothing was changed, because the node could not load the result: " + then.error().message);
   }
-  std::string screen = plan.words(*then);
+  std::string screen = plan.describe_change(*then);
   const std::vector<std::string> known = all_warnings(now);
   for (const std::string& warning : all_warnings(*then)) {
     if (std::ranges::count(known, warning) == 0) screen += "warning: " + warning + "\n";
@@ -89,8 +89,8 @@ Result<std::optional<setup::ReloadReport>> request_reload(const fs::path& direct
 }
 
 Reloaded not_in_force(const fs::path& directory, const std::string& reason) {
-  tell("the files are NOT in force: " + reason + ". Afterwards run `quorate-node reload " +
-       directory.string() + "`");
+  print_notice("the files are NOT in force: " + reason + ". Afterwards run `quorate-node reload " +
+               directory.string() + "`");
   return {State::not_in_force};
 }
 
@@ -171,8 +171,8 @@ Result<Reloaded> change_files(const Arguments& arguments, const Planner& planner
     QUORATE_TRY(lock, lock_directory(directory));
     QUORATE_TRY(TriedChange again, try_change(directory, planner));
     if (again.plan.changes != trial.plan.changes ||
-        again.plan.words(again.then) != trial.plan.words(trial.then)) {
-      tell(
+        again.plan.describe_change(again.then) != trial.plan.describe_change(trial.then)) {
+      print_notice(
           "the node's files changed while you were reading, so nothing was written; run this "
           "again");
       return Reloaded{State::not_tried};
@@ -285,11 +285,11 @@ Result<bool> is_confirmed(std::ostream& out, const std::string& action) {
   }
   out << "Type yes to " << action << ": " << std::flush;
   if (read_line(std::cin, "the terminal", 1024).value_or(std::nullopt) == "yes") return true;
-  tell("you did not type yes: nothing was signed or changed");
+  print_notice("you did not type yes: nothing was signed or changed");
   return false;
 }
 
-void tell(const std::string& text) {
+void print_notice(const std::string& text) {
   std::cout << std::flush;
   std::cerr << "quorate-node: " << printable_lines(text) << "\n";
 }

@@ -20,7 +20,7 @@ namespace quorate::node {
 struct Plan {
   setup::Changes changes;
   // What the change means, by the files as they will be: whole lines.
-  std::function<std::string(const setup::Folder& then)> words;
+  std::function<std::string(const setup::Folder& then)> describe_change;
   std::string question{};  // "admit bob at alpha"; empty: the command does not ask
   // Runs under the lock, just before the files are written.
   std::function<Status()> prepare{};
@@ -75,6 +75,6 @@ Status check_program(const std::filesystem::path& directory, const std::string& 
 Result<bool> is_confirmed(std::ostream& out, const std::string& action);
 
 // "quorate-node: TEXT" on standard error, after all that was printed before.
-void tell(const std::string& text);
+void print_notice(const std::string& text);
 
 }  // namespace quorate::node

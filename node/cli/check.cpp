@@ -88,7 +88,7 @@ void check_database(const fs::path& directory, const config::NodeConfig& config,
 // Only a warning, since a profile may be written before its root is created.
 void check_roots(const policy::Contents& contents, const setup::Known& known, Findings& findings) {
   if (known.roots.empty()) return;
-  const settings::Words root_names(known.roots.begin(), known.roots.end());
+  const settings::NameList root_names(known.roots.begin(), known.roots.end());
   for (const policy::Profile& profile : contents.profiles) {
     if (std::ranges::any_of(root_names,
                             [&](std::string_view root) { return profile.applies_to_root(root); }))
@@ -130,12 +130,12 @@ Findings inspect_folder(const fs::path& directory, const setup::Folder& files) {
 }
 
 struct ConfigStatus {
-  std::string word;  // in-force, behind, starting, stopped, unknown
+  std::string state_name;  // in-force, behind, starting, stopped, unknown
   std::string sentence;
   std::vector<std::string> needs_restart{};
 };
 
-ConfigStatus standing_of(const fs::path& directory, const setup::Folder& files) {
+ConfigStatus config_status_of(const fs::path& directory, const setup::Folder& files) {
   const Result<std::optional<NodeProcess>> node = NodeProcess::find(directory);
   if (!node)
     return {"unknown", "Can't tell whether they are in force: " + node.error().message + "."};
@@ -165,21 +165,21 @@ Result<int> check_node(const Arguments& arguments) {
   constexpr int exit_mistake = 2;
   QUORATE_TRY(const setup::Folder files, setup::load_folder(arguments.directory));
   const Findings findings = inspect_folder(arguments.directory, files);
-  const ConfigStatus state = standing_of(arguments.directory, files);
+  const ConfigStatus state = config_status_of(arguments.directory, files);
   const policy::Contents& contents = files.policy.policy.contents();
   const std::size_t people = setup::everybody(files).size();
   const bool is_sound = findings.mistakes.empty();
   if (arguments.as_json) {
     const nlohmann::json out{
         {"result", is_sound ? "sound" : "failed"}, {"node", files.config.name},
-        {"digest", to_hex(files.digest)},          {"state", state.word},
+        {"digest", to_hex(files.digest)},          {"state", state.state_name},
         {"needs_restart", state.needs_restart},    {"people", people},
         {"groups", contents.groups.size()},        {"profiles", contents.profiles.size()},
         {"mistakes", findings.mistakes},           {"warnings", findings.warnings}};
     print_json_line(out);
     return is_sound ? 0 : exit_mistake;
   }
-  for (const std::string& mistake : findings.mistakes) tell(utf8::printable(mistake));
+  for (const std::string& mistake : findings.mistakes) print_notice(utf8::printable(mistake));
   std::cout << "The files of " << files.config.name << (is_sound ? " are sound" : " have mistakes")
             << ". People: " << people << ", groups: " << contents.groups.size()
             << ", profiles: " << contents.profiles.size() << ".\n"
@@ -201,7 +201,7 @@ Result<int> reload_node(const Arguments& arguments) {
     QUORATE_TRY(const std::optional<NodeProcess> node, NodeProcess::find(arguments.directory));
     if (!node) return Unexpected(files.error());
     QUORATE_CHECK(node->wake());
-    tell("the node keeps the earlier files in force: " + files.error().message);
+    print_notice("the node keeps the earlier files in force: " + files.error().message);
     return exit_refused;
   }
   QUORATE_TRY(const Reloaded reloaded, reload_files(arguments.directory, *files));

@@ -33,7 +33,7 @@ struct Arguments {
   bool takes_all = false;                // accept
   std::uint32_t wait_s = 0;              // accept
   std::vector<std::string> node_cards;   // accept
-  std::vector<std::string> words;  // admit: cards and names; dismiss: names; notify: the program
+  std::vector<std::string> operands;  // admit: cards and names; dismiss: names; notify: the program
   std::vector<std::string> groups, roles;  // admit, dismiss
   bool adds = false, replaces = false;     // admit
   bool allows_system_account = false;      // admit

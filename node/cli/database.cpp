@@ -39,16 +39,16 @@ class MoveReporter {
     constexpr std::uint64_t worth_telling = 50'000;
     if (std::exchange(stage_, stage) != stage) {
       tenth_ = 0;
-      tell(words_of(stage));
+      print_notice(move_stage_text(stage));
     }
     if (all < worth_telling || done >= all || done * 10 / all == tenth_) return;
     tenth_ = done * 10 / all;
-    tell(std::to_string(done) + " of " + std::to_string(all) +
-         (stage == replication::MoveStage::verifying ? " leaves" : " rows"));
+    print_notice(std::to_string(done) + " of " + std::to_string(all) +
+                 (stage == replication::MoveStage::verifying ? " leaves" : " rows"));
   }
 
  private:
-  static const char* words_of(replication::MoveStage stage) {
+  static const char* move_stage_text(replication::MoveStage stage) {
     switch (stage) {
       case replication::MoveStage::copying: return "copying the tables";
       case replication::MoveStage::comparing: return "comparing the copy with node.db";

@@ -106,7 +106,7 @@ Result<Plan> plan_following(const Arguments& arguments, const std::vector<wire::
     plan.changes["policy.d/operators.toml"] =
         "version = 1\n\n" + policy::group_section(changes::operators_group);
   QUORATE_TRY(const std::string screen, admit_operators(arguments.directory, cards, plan.changes));
-  plan.words = [screen, roots](const setup::Folder& then) {
+  plan.describe_change = [screen, roots](const setup::Folder& then) {
     return screen + format_authorities(then, roots);
   };
   plan.question = "have " + now.config.name + " follow it";
@@ -118,7 +118,8 @@ Plan plan_tidying(const Arguments& arguments, const setup::Folder& now,
   Plan plan{setup::tidy(now, set), {}, "move them aside"};
   setup::Changes copies = plan.changes;
   std::erase_if(copies, [](const auto& change) { return !change.first.ends_with(".old"); });
-  plan.words = [count = copies.size(), before = now.config.people](const setup::Folder& then) {
+  plan.describe_change = [count = copies.size(),
+                          before = now.config.people](const setup::Folder& then) {
     std::string text = "Local files that hide shared people or sections, and become FILE.old: " +
                        std::to_string(count) + "\n";
     for (const std::string& name : before.names()) {
@@ -136,7 +137,7 @@ Result<Plan> plan_stopping(const Arguments& arguments, const setup::Folder& now,
                            const changes::ChangeSet& set) {
   Plan plan{{}, {}, "stop following"};
   QUORATE_TRY(plan.changes, setup::stop_following(now, set));
-  plan.words = [](const setup::Folder& then) {
+  plan.describe_change = [](const setup::Folder& then) {
     return then.config.name +
            " will keep the shared people and policy in its own files, and take no more "
            "changes.\nWhoever is dismissed from now on must also be dismissed here.\n";
@@ -179,7 +180,7 @@ Result<int> move_shared_entries(const Arguments& arguments) {
   QUORATE_TRY(const setup::Folder tidied, setup::load_folder(arguments.directory));
   const policy::MergedPolicy merged(tidied.policy.policy, set);
   for (const auto& [name, problem] : merged.problems())
-    tell("NOT done: " + changes::display_name(name) + ": " + problem);
+    print_notice("NOT done: " + changes::display_name(name) + ": " + problem);
   return merged.problems().empty() ? 0 : exit_refused;
 }
 
@@ -187,7 +188,7 @@ Result<int> move_shared_entries(const Arguments& arguments) {
 
 Result<int> follow_root(const Arguments& arguments) {
   std::vector<wire::PersonCard> cards;
-  for (const std::string& file : arguments.words) {
+  for (const std::string& file : arguments.operands) {
     QUORATE_TRY(wire::PersonCard person_card, read_person_card(file));
     if (person_card.kind != wire::CardKind::person)
       return fail(
@@ -236,7 +237,7 @@ Result<int> set_operator(const Arguments& arguments) {
 
 void mention_shared(const std::filesystem::path& directory) {
   if (const auto config = read_config(directory); config && config->follow)
-    tell(
+    print_notice(
         "note: this is only about the node's own files. It also applies what `quorate people` and "
         "`quorate policy show` list, unless those files hide it");
 }

@@ -77,7 +77,7 @@ Result<int> export_node(const Arguments& arguments) {
   if (arguments.is_shared) {
     QUORATE_TRY(setup::SharedDrafts drafts, setup::drafts_of(files));
     for (const std::string& file : drafts.left_out)
-      tell("note: " + file + " names a local file, so each node keeps its own");
+      print_notice("note: " + file + " names a local file, so each node keeps its own");
     QUORATE_TRY(const std::string text, changes::format_drafts(std::move(drafts.entries)));
     QUORATE_CHECK(output.run(bytes_of(text)));
     return 0;

@@ -131,13 +131,13 @@ Result<int> erase_ledger(const Arguments& arguments) {
                     ". That needs twice its size of free space; run the command again");
   }
   if (erased.still_valid > 0) {
-    tell(
+    print_notice(
         std::to_string(erased.still_valid) +
         " older records keep their texts, because their requests are still valid or "
         "wait for approvals. Run the command again when those have expired, in seven days at most");
   }
   if (opened.store->database().server() != nullptr) {
-    tell(
+    print_notice(
         "PostgreSQL keeps copies of what was erased: in dead rows until they are vacuumed and "
         "overwritten, in its logs, and in standbys and backups. Ask its administrators");
   }

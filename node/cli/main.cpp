@@ -400,7 +400,7 @@ int run_command_line(int argc, char** argv) {
     // As they were typed: CLI11 takes a word like "[quorate]" for a list, and drops its brackets.
     char** const end = argv + argc;
     char** const directory = std::find(argv + 2, end, all.arguments.directory);
-    if (directory != end) all.arguments.words.assign(directory + 1, end);
+    if (directory != end) all.arguments.operands.assign(directory + 1, end);
   }
   const auto printed = [&](int exit) {
     return quorate::cli::exit_after_output(app.get_name(), exit);

@@ -33,7 +33,7 @@ void add_admit(CLI::App& app, Commands& all) {
       all.add(&app, "admit", "Let people or servers in, by their cards, without a restart", of_node,
               admit_people);
   admit
-      ->add_option("CARD", arguments.words,
+      ->add_option("CARD", arguments.operands,
                    "A file that `quorate join` wrote, or the name of somebody already admitted")
       ->required();
   add_repeated(admit, "--group", arguments.groups, "A group of the policy to put them in")
@@ -70,7 +70,7 @@ void add_dismiss(CLI::App& app, Commands& all) {
   CLI::App* dismiss =
       all.add(&app, "dismiss", "Shut people or servers out, or take a key, group or role from them",
               of_node, as_owner<dismiss_people>);
-  dismiss->add_option("NAME", arguments.words, "Whom to dismiss")->required();
+  dismiss->add_option("NAME", arguments.operands, "Whom to dismiss")->required();
   add_repeated(dismiss, "--key", arguments.keys,
                "Remove only the key with this fingerprint, and the client that came with it")
       ->type_name("FINGERPRINT");
@@ -97,7 +97,7 @@ void add_follow(CLI::App& app, Commands& all) {
       all.add(&app, "follow", "Apply the people and policy that the operators decide on together",
               of_node, follow_root);
   CLI::Option* cards =
-      follow->add_option("CARD", arguments.words, "The cards of all operators, your own first");
+      follow->add_option("CARD", arguments.operands, "The cards of all operators, your own first");
   follow->add_option("--root", arguments.root,
                      "The name or key of the root that signs changes (default: trust)");
   CLI::Option* tidy =
@@ -218,7 +218,7 @@ void add_settings(CLI::App& app, Commands& all) {
   CLI::App* notify =
       all.add(&app, "notify", "Name a program to run when a request waits for approval", of_node,
               set_notification);
-  notify->add_option("PROGRAM", arguments.words,
+  notify->add_option("PROGRAM", arguments.operands,
                      "The program and its arguments, run without a shell");
   notify->add_flag("--off", arguments.turns_off, "Stop running the program");
   notify->positionals_at_end();

@@ -32,7 +32,7 @@ constexpr char is_whole = '+';
 constexpr char has_failed = '-';
 
 struct PathStep {
-  fs::path place;
+  fs::path step_path;
   struct stat status;
 };
 
@@ -42,8 +42,8 @@ struct ResolvedPath {
   fs::path absent;  // the first that does not
 };
 
-Result<ResolvedPath> way_to(const fs::path& directory) {
-  constexpr int most_links = 40;
+Result<ResolvedPath> resolve_directory(const fs::path& directory) {
+  constexpr int max_symlinks = 40;
   std::error_code failed;
   const fs::path whole = fs::absolute(directory, failed);
   if (failed) return fail(Code::io, "can't find the folder `" + directory.string() + "`");
@@ -70,7 +70,7 @@ Result<ResolvedPath> way_to(const fs::path& directory) {
       continue;
     }
     const fs::path target = current / fs::read_symlink(next, failed);
-    if (failed || ++links > most_links)
+    if (failed || ++links > max_symlinks)
       return fail(Code::io, "can't follow the link " + next.string());
     rest.insert(rest.begin(), target.begin(), target.end());
   }
@@ -87,7 +87,7 @@ bool is_shared(const struct stat& status) {
 bool has_files_of_root(const ResolvedPath& walk) {
   const auto is_roots = [&](const char* file) {
     struct stat status{};
-    return ::lstat((walk.steps.back().place / file).c_str(), &status) == 0 &&
+    return ::lstat((walk.steps.back().step_path / file).c_str(), &status) == 0 &&
            S_ISREG(status.st_mode) && status.st_uid == 0;
   };
   // A replica may have no node.db.
@@ -100,11 +100,11 @@ bool has_files_of_root(const ResolvedPath& walk) {
 // users' links, and a folder that others can write to.
 Result<std::optional<struct stat>> other_owner(const fs::path& directory) {
   if (::geteuid() != 0) return std::optional<struct stat>();
-  QUORATE_TRY(const ResolvedPath walk, way_to(directory));
+  QUORATE_TRY(const ResolvedPath walk, resolve_directory(directory));
   const struct stat& folder = walk.steps.back().status;
   const auto refusal = [&](const PathStep& step, const char* cause) {
     return fail(Code::io, "refusing to work as root on " + directory.string() + ", because " +
-                              step.place.string() + cause);
+                              step.step_path.string() + cause);
   };
   if (folder.st_uid != 0 && !has_files_of_root(walk)) return std::optional(folder);
   for (const PathStep& step : walk.steps) {
@@ -122,7 +122,7 @@ Result<std::optional<struct stat>> other_owner(const fs::path& directory) {
 // Where everybody can make the absent folder, somebody else might do so after it was looked for.
 Status claim_if_shared(const fs::path& directory, IfAbsent if_absent) {
   if (::geteuid() != 0) return Done{};
-  QUORATE_TRY(const ResolvedPath walk, way_to(directory));
+  QUORATE_TRY(const ResolvedPath walk, resolve_directory(directory));
   const struct stat& above = walk.steps.back().status;
   if (walk.absent.empty() || above.st_uid != 0 || !is_shared(above)) return Done{};
   if (if_absent == IfAbsent::fail)
@@ -242,9 +242,9 @@ Result<OwnerProcess> OwnerProcess::for_output(const fs::path& directory, const s
   if (fs::is_directory(file, ignored)) return fail(Code::io, file + " is a folder; name a file");
   const fs::path folder = fs::absolute(file, ignored).parent_path();
   // `init` has yet to make its directory.
-  const bool is_to_be_made = fs::weakly_canonical(folder / "", ignored) ==
-                             fs::weakly_canonical(fs::absolute(directory, ignored) / "", ignored);
-  if (!is_written_in_place(file) && !is_to_be_made && ::access(folder.c_str(), W_OK) != 0)
+  const bool will_be_created = fs::weakly_canonical(folder / "", ignored) ==
+                               fs::weakly_canonical(fs::absolute(directory, ignored) / "", ignored);
+  if (!is_written_in_place(file) && !will_be_created && ::access(folder.c_str(), W_OK) != 0)
     return cannot("write", file);
   return start(directory, [file](ByteView content) { return write_output(file, content); });
 }

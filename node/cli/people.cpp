@@ -38,7 +38,7 @@ bool was_dismissed(const fs::path& directory, const std::string& name) {
 }
 
 std::string knows_nobody(const setup::Folder& now, const std::string& name) {
-  settings::Words names;
+  settings::NameList names;
   for (const config::PersonFile& person : now.people) names.emplace_back(person.name);
   return now.config.name + " knows nobody called " + printable(name) +
          settings::did_you_mean(name, names);
@@ -89,7 +89,7 @@ using MaybeNames = std::vector<std::pair<std::string, std::string>>;
 
 Result<Plan> plan_gateway(const Arguments& arguments, const setup::Admission& admission,
                           const policy::GatewayCard& gateway, const setup::Folder& now) {
-  if (arguments.words.size() > 1 || !arguments.groups.empty() || !arguments.roles.empty())
+  if (arguments.operands.size() > 1 || !arguments.groups.empty() || !arguments.roles.empty())
     return fail(Code::usage, "admit a gateway's card by itself, without groups or roles");
   QUORATE_TRY(const policy::GatewaySections generated,
               policy::gateway_sections(gateway, now.config.quorum, policy_sections(now),
@@ -206,7 +206,7 @@ Plan plan_dismissal(const fs::path& directory, const setup::Folder& now,
       if (const Status written =
               write_replacing(dismissed_file(directory, name), bytes_of(text), 0644);
           !written)
-        tell("warning: " + written.error().message);
+        print_notice("warning: " + written.error().message);
     }
     return Done{};
   };
@@ -232,7 +232,7 @@ Result<int> admit_people(const Arguments& arguments) {
   admission.allows_system_account = arguments.allows_system_account;
   MaybeNames maybe_names;
   std::optional<policy::GatewayCard> gateway;
-  for (const std::string& argument : arguments.words) {
+  for (const std::string& argument : arguments.operands) {
     Result<wire::PersonCard> read = read_person_card(argument, &gateway);
     if (!read && (!wire::is_person_name(argument) || argument.ends_with(".card")))
       return Unexpected(read.error());
@@ -255,7 +255,7 @@ Result<int> admit_people(const Arguments& arguments) {
 
 Result<int> dismiss_people(const Arguments& arguments) {
   mention_shared(arguments.directory);
-  setup::Dismissal dismissal{arguments.words, arguments.keys, arguments.clients};
+  setup::Dismissal dismissal{arguments.operands, arguments.keys, arguments.clients};
   for (std::string& fingerprint : dismissal.keys) {
     if (!fingerprint.starts_with("SHA256:")) fingerprint.insert(0, "SHA256:");
   }
@@ -265,7 +265,7 @@ Result<int> dismiss_people(const Arguments& arguments) {
     return plan_dismissal(arguments.directory, now, dismissal, left);
   };
   QUORATE_TRY(const Reloaded reloaded, change_files(arguments, planner));
-  for (const std::string& sentence : left) tell("NOT done: " + sentence);
+  for (const std::string& sentence : left) print_notice("NOT done: " + sentence);
   return left.empty() ? exit_of(arguments, reloaded) : exit_refused;
 }
 

@@ -83,7 +83,7 @@ Result<int> check_policy(const Arguments& arguments) {
   for (const policy::Profile& profile : files.policy.contents().profiles) {
     profiles.push_back({{"name", profile.name},
                         {"root", profile.root},
-                        {"statement", policy::word(profile.kind)},
+                        {"statement", policy::statement_keyword(profile.kind)},
                         {"hash", to_hex(profile.hash)},
                         {"canonical", json::parse(policy::canonical_json(profile))}});
   }
@@ -115,10 +115,14 @@ Result<int> explain_policy(const Arguments& arguments) {
     print(policy::formatted(explanation));
     return exit;
   }
-  json out{{"decision", policy::word(decision)},      {"rule", decision.rule},
-           {"profile", decision.profile_name},        {"profile_hash", to_hex(decision.profile)},
-           {"requester", explanation.requester},      {"approved_by", explanation.approved_by},
-           {"request", explanation.request_id},       {"at", at_s},
+  json out{{"decision", policy::decision_keyword(decision)},
+           {"rule", decision.rule},
+           {"profile", decision.profile_name},
+           {"profile_hash", to_hex(decision.profile)},
+           {"requester", explanation.requester},
+           {"approved_by", explanation.approved_by},
+           {"request", explanation.request_id},
+           {"at", at_s},
            {"not_looked_at", explanation.not_checked}};
   if (!decision.status) {
     out["code"] = name(decision.status.error().code);

@@ -153,7 +153,7 @@ Result<int> replace_root(const Arguments& arguments) {
 
 Result<int> set_notification(const Arguments& arguments) {
   // All that follows DIR arrives as words, so that the program's own options need no `--`.
-  std::vector<std::string> command = arguments.words;
+  std::vector<std::string> command = arguments.operands;
   const bool is_off_alone = command == std::vector<std::string>{"--off"};
   const bool turns_off = arguments.turns_off || is_off_alone;
   if (is_off_alone || (!command.empty() && command.front() == "--")) command.erase(command.begin());
@@ -200,7 +200,7 @@ Result<int> move_node(const Arguments& arguments) {
   QUORATE_TRY(const Reloaded reloaded, change_files(arguments, planner));
   if (std::ranges::count(reloaded.needs_restart, "listen") == 0)
     return exit_of(arguments, reloaded);
-  tell("the node still listens on its old address: restart it");
+  print_notice("the node still listens on its old address: restart it");
   return exit_refused;
 }
 

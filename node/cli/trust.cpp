@@ -16,29 +16,29 @@ using revocation::TrustStore;
 namespace {
 
 Result<TrustStore> open_with_roots(store::Store& store) {
-  QUORATE_TRY(TrustStore held_trust, TrustStore::open(store.database()));
+  QUORATE_TRY(TrustStore trust_store, TrustStore::open(store.database()));
   QUORATE_TRY(const std::vector<store::RootRow> rows, store.roots().all());
   revocation::KnownRoots roots;
   for (const store::RootRow& row : rows) {
     QUORATE_TRY(const ceremony::EpochRecord record, ceremony::decode_epoch_record(row.record));
     roots.emplace(row.root_id, revocation::KnownRoot{row.name, record.purpose});
   }
-  held_trust.know_roots(std::move(roots));
-  return held_trust;
+  trust_store.know_roots(std::move(roots));
+  return trust_store;
 }
 
 // By its name at this node or in its bundle, or by its id.
 Result<revocation::RootId> trusted_root_called(const std::string& argument, store::Store& store,
-                                               TrustStore& held_trust) {
+                                               TrustStore& trust_store) {
   std::optional<revocation::RootId> id;
   if (const auto bytes = from_hex_exactly<32>(argument)) id = *bytes;
-  QUORATE_TRY(const std::vector<statement::TrustRoot> named, held_trust.bundle_roots());
+  QUORATE_TRY(const std::vector<statement::TrustRoot> named, trust_store.bundle_roots());
   for (const statement::TrustRoot& root : named) {
     if (root.name == argument) id = root.root_id();
   }
   QUORATE_TRY(const std::optional<store::RootRow> own, store.roots().find(argument));
   if (own) id = own->root_id;
-  QUORATE_TRY(const statement::ListRoots trusted, held_trust.trusted_list_roots());
+  QUORATE_TRY(const statement::ListRoots trusted, trust_store.trusted_list_roots());
   if (id && trusted.contains(*id)) return *id;
   std::string ids;
   for (const auto& [root_id, key] : trusted) ids += " " + to_hex(root_id);
@@ -51,8 +51,8 @@ Result<revocation::RootId> trusted_root_called(const std::string& argument, stor
 Result<int> free_bundle(const Arguments& arguments) {
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
-  QUORATE_TRY(TrustStore held_trust, TrustStore::open(store->database()));
-  QUORATE_TRY(const bool was_bound, held_trust.free_bundle(arguments.version));
+  QUORATE_TRY(TrustStore trust_store, TrustStore::open(store->database()));
+  QUORATE_TRY(const bool was_bound, trust_store.free_bundle(arguments.version));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));
   (void)std::printf(was_bound ? "version %llu is free: the node may sign another bundle of it\n"
@@ -68,8 +68,8 @@ Result<int> trust_bundle(const Arguments& arguments) {
                                  hash.error().message);
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
-  QUORATE_TRY(TrustStore held_trust, TrustStore::open(store->database()));
-  QUORATE_CHECK(held_trust.trust_bundle(*hash));
+  QUORATE_TRY(TrustStore trust_store, TrustStore::open(store->database()));
+  QUORATE_CHECK(trust_store.trust_bundle(*hash));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));
   (void)std::printf("the chain of bundles may start with %s\n", arguments.sha256.c_str());
@@ -79,10 +79,10 @@ Result<int> trust_bundle(const Arguments& arguments) {
 Result<int> free_list(const Arguments& arguments) {
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
-  QUORATE_TRY(TrustStore held_trust, open_with_roots(*store));
+  QUORATE_TRY(TrustStore trust_store, open_with_roots(*store));
   QUORATE_TRY(const revocation::RootId root_id,
-              trusted_root_called(arguments.root, *store, held_trust));
-  QUORATE_TRY(const std::uint64_t freed, held_trust.free_list(root_id));
+              trusted_root_called(arguments.root, *store, trust_store));
+  QUORATE_TRY(const std::uint64_t freed, trust_store.free_list(root_id));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));
   (void)std::printf("lists dropped: %llu\n", static_cast<unsigned long long>(freed));
@@ -96,8 +96,8 @@ Result<int> trust_list(const Arguments& arguments) {
   QUORATE_CHECK(become_owner(arguments.directory));
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
-  QUORATE_TRY(TrustStore held_trust, open_with_roots(*store));
-  QUORATE_CHECK(held_trust.trust_list_root(*key));
+  QUORATE_TRY(TrustStore trust_store, open_with_roots(*store));
+  QUORATE_CHECK(trust_store.trust_list_root(*key));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));
   const bool is_stopped = store->database().server() == nullptr;
@@ -109,10 +109,10 @@ Result<int> trust_list(const Arguments& arguments) {
 Result<int> forget_list(const Arguments& arguments) {
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
-  QUORATE_TRY(TrustStore held_trust, open_with_roots(*store));
+  QUORATE_TRY(TrustStore trust_store, open_with_roots(*store));
   QUORATE_TRY(const revocation::RootId root_id,
-              trusted_root_called(arguments.root, *store, held_trust));
-  QUORATE_CHECK(held_trust.forget_lists(root_id));
+              trusted_root_called(arguments.root, *store, trust_store));
+  QUORATE_CHECK(trust_store.forget_lists(root_id));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));
   (void)std::printf("the node has dropped the lists of %s, and will never accept them again\n",

@@ -43,14 +43,14 @@ Status read_follow(Section& section, NodeConfig& config) {
 
 Result<std::vector<std::string>> read_on_waiting(Section& section) {
   constexpr std::string_view key = "on_waiting";
-  constexpr std::size_t most_words = 64;
+  constexpr std::size_t max_arguments = 64;
   if (!section.has(key)) return std::vector<std::string>();
   Result<std::vector<std::string>> arguments = section.texts(key);
   if (const Result<std::string> program = section.text(key)) arguments = std::vector{*program};
   const auto has_nul = [](const std::string& argument) {
     return argument.find('\0') != std::string::npos;
   };
-  if (!arguments || arguments->size() > most_words || std::ranges::any_of(*arguments, has_nul) ||
+  if (!arguments || arguments->size() > max_arguments || std::ranges::any_of(*arguments, has_nul) ||
       (!arguments->empty() && arguments->front().empty())) {
     return section.expected(key,
                             "a program, or a list of a program and its arguments, as in "
@@ -59,7 +59,8 @@ Result<std::vector<std::string>> read_on_waiting(Section& section) {
   return arguments;
 }
 
-std::string place_of(const Section& section, std::string_view key, const std::string& file) {
+std::string setting_location(const Section& section, std::string_view key,
+                             const std::string& file) {
   return file + ":" + std::to_string(section.line_of(key));
 }
 
@@ -74,7 +75,7 @@ Status read_ages(Section& section, const std::string& file, NodeConfig& config) 
   if (config.keep_texts_s < day_s)
     return section.expected("keep_texts", "a duration of at least \"1d\"");
   if (config.keep_texts_s < 374 * day_s) {
-    config.warnings.push_back(place_of(section, "keep_texts", file) +
+    config.warnings.push_back(setting_location(section, "keep_texts", file) +
                               ": `keep_texts` is below 374 days, so `quorate revoke PERSON` will "
                               "miss certificates that outlive their texts");
   }
@@ -83,13 +84,13 @@ Status read_ages(Section& section, const std::string& file, NodeConfig& config) 
 
 Result<std::uint64_t> read_share_exposure(Section& section) {
   constexpr std::string_view seconds = "seconds:";
-  constexpr std::uint64_t most_s = 86'400;
+  constexpr std::uint64_t max_seconds = 86'400;
   QUORATE_TRY(const std::string text, section.text_or("share_exposure", "each-use"));
   if (text == "each-use") return std::uint64_t{0};
   if (text == "while-running") return CustodySettings::while_running;
   std::uint64_t count = 0;
   if (text.starts_with(seconds)) count = whole_number(text.substr(seconds.size())).value_or(0);
-  if (count == 0 || count > most_s) {
+  if (count == 0 || count > max_seconds) {
     return section.expected("share_exposure",
                             "\"each-use\", \"seconds:N\" with N from 1 to 86400, or"
                             " \"while-running\"");
@@ -140,8 +141,11 @@ Status read_client(Section& section, const std::string& file, NodeConfig& config
   QUORATE_TRY(std::string person, section.text_or("person", name));
   if (!person.empty() && !wire::is_person_name(person))
     return section.expected("person", wire::person_name_rule);
-  Client client{
-      std::move(name), *identity, {}, std::move(person), place_of(section, "identity", file)};
+  Client client{std::move(name),
+                *identity,
+                {},
+                std::move(person),
+                setting_location(section, "identity", file)};
   QUORATE_TRY(const std::vector<std::string> role_names, section.texts("roles"));
   for (const std::string& role_name : role_names) {
     const std::optional<ClientRole> role = client_role_of(role_name);
@@ -178,7 +182,7 @@ Status read_person(Section& section, const std::string& file, NodeConfig& config
     if (!role) return section.expected("roles", "any of \"administrator\", \"operator\"");
     config.people.add_role(name, *role);
   }
-  config.person_places.emplace(name, place_of(section, "name", file));
+  config.person_locations.emplace(name, setting_location(section, "name", file));
   return section.finish();
 }
 
@@ -206,8 +210,8 @@ enum class Takes { reload, restart };
 struct LimitKey {
   const char* key;
   std::size_t Limits::* member;
-  std::int64_t least;
-  std::int64_t most;
+  std::int64_t min_value;
+  std::int64_t max_value;
   Takes takes;
   std::size_t Limits::* of_all = nullptr;  // where this is one client's part of it
 };
@@ -296,20 +300,20 @@ Result<std::string> read_path_or(settings::Section& section, std::string_view ke
 
 struct KeyOwner {
   std::string person;
-  std::string place;
+  std::string location;
 };
 
 Status add_keys(const PersonFile& person, std::map<ssh::PublicKey, KeyOwner>& owners,
                 People& people) {
   for (const PersonFile::Key& key : person.keys) {
     const auto [owner, is_new] =
-        owners.emplace(key.key, KeyOwner{person.name, person.place(key.line)});
+        owners.emplace(key.key, KeyOwner{person.name, person.location_of(key.line)});
     // `people` has only those with a role.
     if (is_new && (person.roles.empty() || people.add(person.name, key.key))) continue;
     return fail(Code::configuration,
-                person.place(key.line) +
+                person.location_of(key.line) +
                     ": `keys`: expected keys that nobody else has: " + key.key.fingerprint() +
-                    " belongs to " + owner->second.person + " in " + owner->second.place);
+                    " belongs to " + owner->second.person + " in " + owner->second.location);
   }
   // Without a key nobody can act in a role, and must not count as an administrator.
   if (person.keys.empty()) return Done{};
@@ -321,13 +325,13 @@ Status add_clients(const PersonFile& person, NodeConfig& config) {
   for (const PersonFile::Client& client : person.clients) {
     if (const Client* other = config.find_client(client.identity)) {
       return fail(Code::configuration,
-                  person.place(client.line) +
+                  person.location_of(client.line) +
                       ": `identity`: expected a key that no other client has: it belongs to " +
-                      other->name + " in " + other->place);
+                      other->name + " in " + other->location);
     }
     config.client_indexes.emplace(client.identity, config.clients.size());
     config.clients.push_back({client.name.empty() ? person.name : client.name, client.identity,
-                              client.roles, person.name, person.place(client.line)});
+                              client.roles, person.name, person.location_of(client.line)});
   }
   return Done{};
 }
@@ -365,7 +369,8 @@ Status read_limits(settings::Section& top, const std::string& file, NodeConfig& 
   Limits& limits = config.limits;
   for (const LimitKey& limit_key : limit_keys) {
     std::size_t& limit = limits.*limit_key.member;
-    QUORATE_TRY(limit, section.integer_or(limit_key.key, limit_key.least, limit_key.most, limit));
+    QUORATE_TRY(limit,
+                section.integer_or(limit_key.key, limit_key.min_value, limit_key.max_value, limit));
   }
   for (const LimitKey& limit_key : limit_keys) {
     if (limit_key.of_all == nullptr || !section.has(limit_key.key) ||
@@ -425,12 +430,12 @@ Status read_validation(settings::Section& file, NodeConfig& config) {
 Status add_people(std::span<const PersonFile> people, NodeConfig& config) {
   std::map<ssh::PublicKey, KeyOwner> owners;
   for (const auto& [key, person] : config.people.keys())
-    owners.emplace(key, KeyOwner{person, config.person_places.at(person)});
+    owners.emplace(key, KeyOwner{person, config.person_locations.at(person)});
   for (const PersonFile& person : people) {
-    const auto other = config.person_places.find(person.name);
-    if (other != config.person_places.end()) {
+    const auto other = config.person_locations.find(person.name);
+    if (other != config.person_locations.end()) {
       return fail(Code::configuration,
-                  person.place(person.line) +
+                  person.location_of(person.line) +
                       ": `name`: expected a name that no other person has: " + person.name +
                       " is in " + other->second + " too; keep the person in one of the two files");
     }
@@ -491,7 +496,7 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file,
   const std::size_t administrators = config.people.count(PersonRole::administrator);
   if (administrators > 0 && administrators < config.administrators_needed) {
     config.warnings.push_back(
-        place_of(section, "administrators_needed", file) + ": `administrators_needed` is " +
+        setting_location(section, "administrators_needed", file) + ": `administrators_needed` is " +
         std::to_string(config.administrators_needed) + ", but this node has only " +
         std::to_string(administrators) +
         ", so it accepts nothing that needs administrators: admit another with `quorate-node admit "
@@ -587,7 +592,7 @@ Applied apply_changes(const NodeConfig& running, NodeConfig wanted) {
   next.clients = std::move(wanted.clients);
   next.client_indexes = std::move(wanted.client_indexes);
   next.people = std::move(wanted.people);
-  next.person_places = std::move(wanted.person_places);
+  next.person_locations = std::move(wanted.person_locations);
   next.warnings = std::move(wanted.warnings);
   return {std::move(next), std::move(needs_restart)};
 }

@@ -92,7 +92,7 @@ struct Client {
   // Whose client it is: the person of its file in people.d, or `person` of its [[client]], which
   // is the client's own name unless it says another. The policy may know no such person.
   std::string person{};
-  std::string place{};  // "node.toml:12", for messages
+  std::string location{};  // "node.toml:12", for messages
 };
 
 struct NodeConfig {
@@ -126,7 +126,8 @@ struct NodeConfig {
   std::optional<validation::Settings> validation;
   std::string anchors_file;
   std::optional<validation::Settings> validation_as_read;  // for apply_changes() to compare
-  std::map<std::string, std::string> person_places;  // of the [[person]] sections: "node.toml:20"
+  std::map<std::string, std::string>
+      person_locations;               // of the [[person]] sections: "node.toml:20"
   std::vector<std::string> warnings;  // a sentence each, such as that administrators are too few
 
   const Client* find_client(const ed25519::Point& identity) const;

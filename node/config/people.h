@@ -88,7 +88,7 @@ struct PersonFile {
   std::size_t line = 0;  // of `name`
 
   // "people.d/bob.toml:7"
-  std::string place(std::size_t at) const { return file + ":" + std::to_string(at); }
+  std::string location_of(std::size_t at) const { return file + ":" + std::to_string(at); }
 };
 
 }  // namespace quorate::config

@@ -26,7 +26,7 @@ Result<acme::Method> allowed_method(const Validate& call, const acme::OrderParam
   if (!acme::has(rules.method_bits(), *method))
     return fail(Code::field_not_allowed,
                 "profile " + params.profile + " does not allow " + method_name);
-  const x509::Name& name = params.names[call.place];
+  const x509::Name& name = params.names[call.name_index];
   if (!acme::has(acme::methods_for(name), *method))
     return fail(Code::field_not_allowed,
                 method_name + " can't prove control of " + x509::text(name));
@@ -81,8 +81,9 @@ Answered<Done> AcmeOrders::begin_validation(const ClientCall& incoming, const No
     return refuse({Code::busy, "this client requests validations too often"});
   QUORATE_TRY(const acme::Order order, acme::decode_order(call.order));
   const acme::OrderParams& params = order.terms;
-  if (call.place >= params.names.size())
-    return refuse(Code::malformed, "the order has no name at index " + std::to_string(call.place));
+  if (call.name_index >= params.names.size())
+    return refuse(Code::malformed,
+                  "the order has no name at index " + std::to_string(call.name_index));
   QUORATE_CHECK(check_own_stamp(order, identity_.public_key()));
   const std::uint64_t now_s = time_s(journal_, now);
   if (now_s >= acme::end_of(params))
@@ -94,20 +95,20 @@ Answered<Done> AcmeOrders::begin_validation(const ClientCall& incoming, const No
   QUORATE_TRY(x509::CaConstraints root_terms, x509::decode_terms(root->record.terms));
   const acme::OrderId id = acme::order_id(order);
   validation::Task task{
-      params.names[call.place],
+      params.names[call.name_index],
       method,
-      acme::token(id, call.place),
+      acme::token(id, call.name_index),
       acme::thumb(params.account),
       std::move(root_terms.scope),
       rules->identity,
       rules->caa_must_pin_account() ? validation::Pinning::caa : validation::Pinning::none,
       now_s};
   const config::Limits& node_limits = config_.limits;
-  QUORATE_CHECK(
-      validations_.begin({incoming.tag, incoming.client.bytes(), id, call.place, std::move(task)},
-                         *config_.validation, {now_s, ticks(now)},
-                         {node_limits.validations, node_limits.validations_of_a_client,
-                          node_limits.probes_of_an_address_per_minute}));
+  QUORATE_CHECK(validations_.begin(
+      {incoming.tag, incoming.client.bytes(), id, call.name_index, std::move(task)},
+      *config_.validation, {now_s, ticks(now)},
+      {node_limits.validations, node_limits.validations_of_a_client,
+       node_limits.probes_of_an_address_per_minute}));
   return Done{};
 }
 

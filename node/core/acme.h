@@ -22,7 +22,7 @@ class AcmeOrders {
   AcmeOrders(const config::NodeConfig& config, const Clients& clients,
              const ed25519::SigningKey& identity, sql::Database& database,
              const custody::Custody& custody, const Journal& journal, const policy::Policy& policy,
-             const Roots& roots, RequestValidator& judge)
+             const Roots& roots, RequestValidator& request_validator)
       : config_(config),
         clients_(clients),
         identity_(identity),
@@ -31,7 +31,7 @@ class AcmeOrders {
         journal_(journal),
         policy_(policy),
         roots_(roots),
-        validator_(judge) {}
+        validator_(request_validator) {}
 
   // Handles a `Stamp` or `Validate`. Returns nothing if a validation has started, in which case its
   // result will come from `take_actions()`.

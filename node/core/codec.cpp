@@ -185,7 +185,7 @@ void put(v1::Answer& answer, const Description& description) {
   message.set_version(description.version);
   for (const RootLine& root : description.roots) {
     v1::Root& line = *message.add_roots();
-    line = wire::message_of(root.life);
+    line = wire::message_of(root.lifecycle);
     line.set_record(wire::field(root.record));
     line.set_state(root.state.text());
   }
@@ -193,7 +193,7 @@ void put(v1::Answer& answer, const Description& description) {
   message.set_custody_state(description.custody_state);
   message.set_policies(wire::field(description.policies));
   message.set_checkpoint(description.checkpoint);
-  message.set_policy_trouble(description.policy_trouble);
+  message.set_policy_trouble(description.policy_error);
   for (const CeremonyLine& ceremony : description.ceremonies) {
     v1::Ceremony& line = *message.add_ceremonies();
     line.set_proposal(wire::field(ceremony.proposal));

@@ -50,13 +50,13 @@ std::optional<Answer> unless_parked(Answered<T> answered) {
 }  // namespace
 
 Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger,
-           revocation::TrustStore held_trust, std::uint64_t latest_ms)
+           revocation::TrustStore trust_store, std::uint64_t latest_ms)
     : config_(parts.config),
       parts_{config_,       parts.identity, parts.cosigner,    parts.store,    parts.custody,
              parts.entropy, parts.spread,   parts.list_limits, parts.segments, parts.replica},
       ledger_(std::move(ledger)),
       journal_(*ledger_, parts.identity, parts.entropy, latest_ms),
-      trust_store_(std::move(held_trust)) {}
+      trust_store_(std::move(trust_store)) {}
 
 Core::~Core() = default;
 
@@ -72,9 +72,9 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
         ledger::Ledger::open(database, ledger::origin_of(parts.config.quorum, parts.config.name),
                              parts.identity.public_key()));
     QUORATE_TRY(const std::uint64_t latest, ledger->last_record_ms());
-    QUORATE_TRY(revocation::TrustStore held_trust,
+    QUORATE_TRY(revocation::TrustStore trust_store,
                 revocation::TrustStore::open(database, parts.list_limits));
-    core.reset(new Core(parts, std::move(ledger), std::move(held_trust),
+    core.reset(new Core(parts, std::move(ledger), std::move(trust_store),
                         clock_confirmation == ClockConfirmation::given ? 0 : latest));
     policy.follow = parts.config.follow;
     QUORATE_CHECK(core->policy_.take_unrecorded(std::move(policy)));

@@ -37,7 +37,7 @@ namespace quorate::node {
 
 // A step of an RSA ceremony that cannot complete until `job` has done its slow arithmetic.
 struct PostponedStep {
-  std::size_t place;  // index of the call in the batch
+  std::size_t call_index;  // index of the call in the batch
   containers::BackgroundJob job;
 };
 
@@ -118,7 +118,7 @@ class Core {
   }
 
   // Replaces the policy atomically, and records any change in the ledger. On failure, the previous
-  // policy stays in force and `Description::policy_trouble` gives the reason.
+  // policy stays in force and `Description::policy_error` gives the reason.
   Status reload(Result<PolicyFiles> files, const Now& now) {
     return reload(std::move(files), config_, now);
   }
@@ -135,8 +135,8 @@ class Core {
   std::uint64_t changes_revision() const { return policy_.revision(); }
   // Applies the restrictions on guests and invitation tokens as `handle()` would, but without side
   // effects. This lets the program keep such refused calls out of its counters and its recording.
-  Answered<Done> may_ask(const ClientCall& incoming, const Now& now) const {
-    return guests_.may_ask(incoming, now);
+  Answered<Done> check_call_allowed(const ClientCall& incoming, const Now& now) const {
+    return guests_.check_call_allowed(incoming, now);
   }
 
   // Returns summaries of the requests that began to wait for approvals since this method was last
@@ -172,7 +172,7 @@ class Core {
   class ReplicaSync;  // replica sync, defined in sharing.h
 
   Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger,
-       revocation::TrustStore held_trust, std::uint64_t latest_ms);
+       revocation::TrustStore trust_store, std::uint64_t latest_ms);
 
   // `begin_serving()` runs the startup sequence. `record_start()` writes the ledger records of a
   // start, and must be called inside a transaction.

@@ -90,7 +90,7 @@ Description Describer::describe_from_memory(const ed25519::Point& client, const 
                      parts_.custody.description(),
                      custody::formatted(parts_.custody.health()),
                      policy_.policies(),
-                     in_force_.trouble(),
+                     in_force_.reload_error(),
                      {},
                      {}};
   for (const auto& [id, root] : roots_.all()) {
@@ -118,8 +118,8 @@ Description Describer::describe_to_guest(const Describe& call, const Now& now) c
     for (const ceremony::Member& member : root.record.members.members)
       members.insert(member.identity);
     RootLine line = roots_.line_of(root, time_s(journal_, now));
-    line.life.old_clients.clear();
-    line.life.turned_away.clear();
+    line.lifecycle.old_clients.clear();
+    line.lifecycle.turned_away.clear();
     out.roots.push_back(std::move(line));
   }
   wire::Details guest_details{.caller = {}, .logins = policy_.logins(), .successors = successors()};
@@ -139,7 +139,7 @@ Status Describer::add_certificates(RootLine& line, const Root& root, std::uint64
   QUORATE_TRY(const x509::CaConstraints constraints, x509::decode_terms(root.record.terms));
   QUORATE_TRY(const auto chain, RootCertificates(parts_.store, roots_).stored_chain(id));
   line.ending = x509::ending_of(own ? own->validity.valid_before : 0, constraints,
-                                root.life.is_imported(), chain);
+                                root.lifecycle.is_imported(), chain);
   QUORATE_TRY(const auto servers, store::server_certificates(parts_.store.database(), id, now_s));
   for (const store::ServerCertificate& server : servers) {
     QUORATE_TRY(const bool revoked,

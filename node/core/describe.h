@@ -13,14 +13,14 @@ namespace quorate::node {
 class Describer {
  public:
   Describer(const Parts& parts, const Clients& clients, ledger::Ledger& ledger,
-            const Journal& journal, revocation::TrustStore& held_trust, Ceremonies& ceremonies,
+            const Journal& journal, revocation::TrustStore& trust_store, Ceremonies& ceremonies,
             const PolicyInForce& in_force, const Roots& roots, const Cards& cards,
             PendingRequests& pending, HealthCheck& health)
       : parts_(parts),
         clients_(clients),
         ledger_(ledger),
         journal_(journal),
-        trust_store_(held_trust),
+        trust_store_(trust_store),
         ceremonies_(ceremonies),
         in_force_(in_force),
         roots_(roots),

@@ -62,7 +62,7 @@ Answered<Done> check_token_may_call(const policy::TokenClient& token, const Call
 
 }  // namespace
 
-Answered<Done> Guests::may_ask(const ClientCall& incoming, const Now& now) const {
+Answered<Done> Guests::check_call_allowed(const ClientCall& incoming, const Now& now) const {
   if (const policy::TokenClient* const token = clients_.token(incoming.client))
     return check_token_may_call(*token, incoming.call, now.wall_ms / 1000);
   if (!clients_.is_guest(incoming.client)) return Done{};
@@ -88,7 +88,7 @@ Answered<Done> Guests::may_ask(const ClientCall& incoming, const Now& now) const
 }
 
 Answered<Done> Guests::admit(const ClientCall& incoming, const Now& now) {
-  QUORATE_CHECK(may_ask(incoming, now));
+  QUORATE_CHECK(check_call_allowed(incoming, now));
   if (!clients_.is_guest(incoming.client)) return Done{};
   const GuestPass* pass = passes_.find(incoming.client, ticks(now));
   if (pass == nullptr) return Done{};  // `Describe` and `Visit` need no pass
@@ -169,13 +169,13 @@ bool is_for_logins(const policy::Policy& policy, const std::string& root) {
   return false;
 }
 
-Passes::Passes(std::uint64_t pair_life_ms)
+Passes::Passes(std::uint64_t pair_lifetime_ms)
     : given_(guest_minute_ms, guests_remembered),
       refused_(guest_minute_ms, guests_remembered),
       fetches_(guest_minute_ms, guests_remembered),
       signings_(guest_minute_ms, guests_remembered),
-      pairs_(pair_life_ms, guests_remembered),
-      all_nonce_pairs_(pair_life_ms, 1) {}
+      pairs_(pair_lifetime_ms, guests_remembered),
+      all_nonce_pairs_(pair_lifetime_ms, 1) {}
 
 bool Passes::give(GuestPass pass) {
   if (!given_.count(bytes_of(pass.person), given_per_minute, pass.given_ms)) return false;
@@ -185,7 +185,7 @@ bool Passes::give(GuestPass pass) {
   const auto pass_count = std::ranges::count(passes_, pass.person, &GuestPass::person);
   if (static_cast<std::size_t>(pass_count) >= max_per_person)
     passes_.erase(std::ranges::find(passes_, pass.person, &GuestPass::person));
-  if (passes_.size() >= most) passes_.pop_front();
+  if (passes_.size() >= max_passes) passes_.pop_front();
   passes_.push_back(std::move(pass));
   return true;
 }

@@ -42,7 +42,7 @@ class Passes {
   // The maximum number of passes per person and in total. At either limit, a new pass evicts the
   // person's oldest pass or the oldest overall, respectively.
   static constexpr std::size_t max_per_person = 4;
-  static constexpr std::size_t most = 1'024;
+  static constexpr std::size_t max_passes = 1'024;
   static constexpr std::size_t given_per_minute = 20;           // per person
   static constexpr std::size_t refused_visits_per_minute = 20;  // per key
   static constexpr std::size_t fetches_per_minute = 240;        // per person
@@ -53,8 +53,8 @@ class Passes {
   static constexpr std::size_t nonce_pairs_per_person = 128;
   static constexpr std::size_t total_nonce_pairs = 2'000;
 
-  // `pair_life_ms` is how long the node keeps a pair of nonces.
-  explicit Passes(std::uint64_t pair_life_ms);
+  // `pair_lifetime_ms` is how long the node keeps a pair of nonces.
+  explicit Passes(std::uint64_t pair_lifetime_ms);
 
   // Stores the pass, replacing any earlier pass of the same key. Returns false if the person has
   // reached `given_per_minute`.
@@ -84,13 +84,13 @@ class Passes {
 class Guests {
  public:
   Guests(const Clients& clients, const policy::Policy& policy, const Roots& roots,
-         RequestValidator& judge)
-      : clients_(clients), policy_(policy), roots_(roots), validator_(judge) {}
+         RequestValidator& request_validator)
+      : clients_(clients), policy_(policy), roots_(roots), validator_(request_validator) {}
 
   // Refuses a call that a guest or an invitation token may not make, without side effects. Calls
   // from other clients always pass.
-  Answered<Done> may_ask(const ClientCall& incoming, const Now& now) const;
-  // Like `may_ask()`, but also charges the call to the limits of the guest's pass. `Core::handle()`
+  Answered<Done> check_call_allowed(const ClientCall& incoming, const Now& now) const;
+  // Like `check_call_allowed()`, but also charges the call to the limits of the guest's pass. `Core::handle()`
   // runs this check on every call before routing it.
   Answered<Done> admit(const ClientCall& incoming, const Now& now);
   // Validates a `Visit` and issues a pass. Fails with `provider_pending` while an OIDC provider's
@@ -105,7 +105,7 @@ class Guests {
   const policy::Policy& policy_;
   const Roots& roots_;
   RequestValidator& validator_;
-  Passes passes_{ceremony::pair_life_ms};
+  Passes passes_{ceremony::pair_lifetime_ms};
 };
 
 // Returns whether a login in the policy names `root`, or a root that `root` directly or indirectly

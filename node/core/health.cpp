@@ -271,7 +271,7 @@ Status HealthCheck::try_for_anybody(const Root& root, std::optional<statement::K
         return profile.acme && profile.applies_to_root(root.record.root);
       });
   if (const auto fault = acme_.fault_of_prober(); fault && takes_orders)
-    return fail(Code::prober_unavailable, fault->words);
+    return fail(Code::prober_unavailable, fault->message);
   return policy_.check_somebody_can(root.record.root, kind, is_excluded);
 }
 

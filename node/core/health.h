@@ -12,18 +12,18 @@ namespace quorate::node {
 class HealthCheck {
  public:
   HealthCheck(const config::NodeConfig& config, const Clients& clients, sql::Database& database,
-              const Journal& journal, Maintenance& maintenance, revocation::TrustStore& held_trust,
-              const PolicyInForce& in_force, const Roots& roots, RequestValidator& judge,
-              const AcmeOrders& acme)
+              const Journal& journal, Maintenance& maintenance, revocation::TrustStore& trust_store,
+              const PolicyInForce& in_force, const Roots& roots,
+              RequestValidator& request_validator, const AcmeOrders& acme)
       : config_(config),
         clients_(clients),
         database_(database),
         journal_(journal),
         maintenance_(maintenance),
-        trust_store_(held_trust),
+        trust_store_(trust_store),
         in_force_(in_force),
         roots_(roots),
-        validator_(judge),
+        validator_(request_validator),
         acme_(acme) {}
 
   wire::Health report(const Now& now);

@@ -214,7 +214,7 @@ Answered<const policy::AcmeRules*> RequestValidator::validate_order(
     const acme::OrderParams& params, const statement::Statement& trial, const Now& now) {
   RequestEvaluation evaluation{};
   evaluation.statement = trial;
-  evaluation.way = policy::RequestPath::order;
+  evaluation.request_path = policy::RequestPath::order;
   evaluation.requester = subscriber_called(policy_.person_of_account(acme::thumb(params.account)));
   QUORATE_CHECK(check_names({acme::requester_name(params.account)}));
   QUORATE_CHECK(to_be_signed(evaluation));  // enforces the root's constraints
@@ -232,7 +232,8 @@ Answered<const policy::AcmeRules*> RequestValidator::validate_order(
 Status RequestValidator::validate_format(RequestEvaluation& evaluation, const Root& root,
                                          const SignCall& call, std::uint64_t time_ms) {
   QUORATE_TRY(evaluation.request, statement::decode_request(call.request));
-  if (statement::has_acme(evaluation.request)) evaluation.way = policy::RequestPath::finalize;
+  if (statement::has_acme(evaluation.request))
+    evaluation.request_path = policy::RequestPath::finalize;
   QUORATE_TRY(Statement parsed, statement::parse(evaluation.request.statement));
   evaluation.statement_id = statement::request_id(evaluation.request.statement);
   evaluation.request_id = evaluation.statement_id;
@@ -317,9 +318,9 @@ Status RequestValidator::identify_subscriber(RequestEvaluation& evaluation, cons
   // policy then refuses the request with a more useful reason.
   const ceremony::MemberSet& members = root.record.members;
   const policy::AcmeRules* const rules = policy_.acme_rules(params.root, params.profile);
-  QUORATE_CHECK(check_witnesses(evidence, self_, members,
-                                rules != nullptr ? demand_of(*rules, members)
-                                                 : Demand{~acme::Methods{0}, members.threshold}));
+  QUORATE_CHECK(check_validators(evidence, self_, members,
+                                 rules != nullptr ? demand_of(*rules, members)
+                                                  : Demand{~acme::Methods{0}, members.threshold}));
   QUORATE_CHECK(acme::check_request(evidence, evaluation.request.statement));
   evaluation.requester = subscriber_called(policy_.person_of_account(acme::thumb(params.account)));
   return Done{};
@@ -328,7 +329,7 @@ Status RequestValidator::identify_subscriber(RequestEvaluation& evaluation, cons
 Status RequestValidator::validate_requester(RequestEvaluation& evaluation, const Root& root,
                                             const Time& time) {
   if (!evaluation.is_trial) {
-    QUORATE_CHECK(evaluation.way == policy::RequestPath::finalize
+    QUORATE_CHECK(evaluation.request_path == policy::RequestPath::finalize
                       ? identify_subscriber(evaluation, root, time)
                       : identify_requester(evaluation, time));
   }
@@ -445,13 +446,13 @@ Status RequestValidator::validate_policy(RequestEvaluation& evaluation, std::uin
                                                                  name);
                             },
                             adds,
-                            evaluation.way};
+                            evaluation.request_path};
   const Buckets buckets(store_.buckets(), time_ms);
   const policy::NoLimits no_limits;
   const policy::Limits& limits = evaluation.was_approved
                                      ? static_cast<const policy::Limits&>(no_limits)
                                      : static_cast<const policy::Limits&>(buckets);
-  evaluation.decision = policy_.judge(facts, limits);
+  evaluation.decision = policy_.evaluate(facts, limits);
   if (read_error) return Unexpected(*read_error);
   if (!evaluation.decision.status &&
       evaluation.decision.status.error().code == Code::rate_limited) {

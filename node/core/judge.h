@@ -53,7 +53,7 @@ struct RequestEvaluation {
   ByteArray<32> client{};
   bool is_of_guest = false;
   bool is_trial = false;  // `requester` is unauthenticated, so never sign or record this
-  policy::RequestPath way = policy::RequestPath::direct;
+  policy::RequestPath request_path = policy::RequestPath::direct;
   statement::Request request;
   encoding::Hash statement_id{};  // the id to which evidence is bound
   // The verdict's id. It equals `statement_id`, except for minisign's second signature.
@@ -121,13 +121,13 @@ class RequestValidator {
 
   RequestValidator(const config::NodeConfig& config, const ed25519::Point& self,
                    store::Store& store, const Journal& journal, StoredVerdicts& verdicts,
-                   revocation::TrustStore& held_trust, PolicyInForce& in_force, const Roots& roots)
+                   revocation::TrustStore& trust_store, PolicyInForce& in_force, const Roots& roots)
       : config_(config),
         self_(self),
         store_(store),
         journal_(journal),
         verdicts_(verdicts),
-        trust_store_(held_trust),
+        trust_store_(trust_store),
         in_force_(in_force),
         roots_(roots) {}
 

@@ -48,7 +48,7 @@ Status RequestValidator::validate_self_signature(RequestEvaluation& evaluation, 
   std::size_t needed = config_.administrators_needed;
   if (const auto* self = std::get_if<openpgp::SelfSignature>(&evaluation.statement->body)) {
     QUORATE_TRY(const openpgp::Certificate stored, certificates_.openpgp_of(root, self->created));
-    QUORATE_CHECK(check_self_signature(stored, *self, root.life.is_imported()));
+    QUORATE_CHECK(check_self_signature(stored, *self, root.lifecycle.is_imported()));
   } else if (const auto* chain = std::get_if<x509::Chain>(&evaluation.statement->body)) {
     QUORATE_TRY(const bool is_known, certificates_.is_known_from_constraints(*chain, root));
     if (is_known) needed = 1;
@@ -62,7 +62,7 @@ Status RequestValidator::validate_self_signature(RequestEvaluation& evaluation, 
     QUORATE_TRY(const Bytes stored, store_.releases().certificate(root.record.root_id()));
     if (evaluation.statement->kind == statement::Kind::x509_root &&
         validity_of(*evaluation.statement) == constraints.validity && stored.empty() &&
-        !root.life.is_imported() && is_operator(person))
+        !root.lifecycle.is_imported() && is_operator(person))
       return Done{};
   }
   if (config_.follow)

@@ -112,8 +112,8 @@ struct Stamp {
 // `acme`.
 struct Validate {
   Bytes order;
-  std::uint32_t place;   // zero-based index of the name in the order
-  std::uint32_t method;  // unchecked wire value; the core refuses unknown methods
+  std::uint32_t name_index;  // zero-based index of the name in the order
+  std::uint32_t method;      // unchecked wire value; the core refuses unknown methods
 };
 
 // Delivers node cards for this node to pass on, and asks for those that it has. `cards` may be
@@ -153,7 +153,7 @@ struct CertificateLine {
 struct RootLine {
   Bytes record;
   OpenEnum<wire::RootState> state;
-  ceremony::RootLifecycle life{};
+  ceremony::RootLifecycle lifecycle{};
   // `ending` and `certificates` are set only for X.509 roots, with `Describe::with_certificates`.
   x509::Ending ending{};
   // The newest certificate that this node approved for each name, unless it is revoked. The list is
@@ -180,8 +180,8 @@ struct Description {
   std::string custody;
   std::string custody_state;
   ByteArray<32> policies;
-  std::string policy_trouble;  // why the last reload failed; empty if it succeeded
-  std::string checkpoint;      // the newest ledger checkpoint, as a signed note
+  std::string policy_error;  // why the last reload failed; empty if it succeeded
+  std::string checkpoint;    // the newest ledger checkpoint, as a signed note
   std::vector<CeremonyLine> ceremonies;
   std::optional<AccessConstraints> access{};  // absent if no profile covers access statements
   std::uint64_t refresh_every_s = 0;

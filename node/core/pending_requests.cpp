@@ -121,7 +121,7 @@ Result<std::vector<StoredApproval>> PendingRequests::valid_approvals(const Store
 
 void PendingRequests::note_verdict(const Point& client, const RequestEvaluation& evaluation,
                                    const Now& now) {
-  if (evaluation.lacks_only_approvals() && evaluation.way == policy::RequestPath::direct &&
+  if (evaluation.lacks_only_approvals() && evaluation.request_path == policy::RequestPath::direct &&
       !clients_.is_guest(client)) {
     (void)take_pending(client, evaluation.request, now);
     return;

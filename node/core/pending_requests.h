@@ -19,14 +19,14 @@ class PendingRequests {
  public:
   PendingRequests(const config::NodeConfig& config, const Clients& clients, store::Store& store,
                   Journal& journal, const policy::Policy& policy, const Roots& roots,
-                  RequestValidator& judge, VerdictWriter& verdict_writer)
+                  RequestValidator& request_validator, VerdictWriter& verdict_writer)
       : config_(config),
         clients_(clients),
         store_(store),
         journal_(journal),
         policy_(policy),
         roots_(roots),
-        validator_(judge),
+        validator_(request_validator),
         verdict_writer_(verdict_writer) {}
 
   // See `Inbox::load()` and `Inbox::tidy()`.

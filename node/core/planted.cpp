@@ -10,7 +10,8 @@ void PlantedInCore::commit_batch(Signing& signing, Signing::Batch& batch, const 
   Status durable = signing.journal_.seal();
   if (durable) {
     for (Signing::Entry& entry : batch.entries) {
-      entry.judged.verdict->receipt = signing.journal_.receipt(entry.judged.leaf).value_or(Bytes());
+      entry.evaluation.verdict->receipt =
+          signing.journal_.receipt(entry.evaluation.leaf).value_or(Bytes());
     }
     durable = batch.transaction->commit();
   }
@@ -20,11 +21,11 @@ void PlantedInCore::commit_batch(Signing& signing, Signing::Batch& batch, const 
   }
   for (Signing::Entry& entry : batch.entries) {
     Refused answer{refusal(durable.error())};
-    if (!entry.judged.verdict->receipt.empty()) {
-      signing.journal_.sign(*entry.judged.verdict);
-      answer.verdict = ledger::encode(*entry.judged.verdict);
+    if (!entry.evaluation.verdict->receipt.empty()) {
+      signing.journal_.sign(*entry.evaluation.verdict);
+      answer.verdict = ledger::encode(*entry.evaluation.verdict);
     }
-    slots[entry.place] = std::move(answer);
+    slots[entry.call_index] = std::move(answer);
   }
   batch.end();
 }

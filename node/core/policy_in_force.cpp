@@ -241,10 +241,10 @@ Result<bool> PolicyInForce::take_changes(ByteView pack, const Now& now) {
 }
 
 void PolicyInForce::note_reload(const Status& status) {
-  trouble_ = status ? std::string() : status.error().message;
+  reload_error_ = status ? std::string() : status.error().message;
   // The message may quote the file, and is truncated because it must fit into every `Description`.
   constexpr std::size_t max_size = 4096;
-  if (trouble_.size() > max_size) trouble_ = printable(trouble_.substr(0, max_size));
+  if (reload_error_.size() > max_size) reload_error_ = printable(reload_error_.substr(0, max_size));
 }
 
 std::vector<oidc::Fetch> PolicyInForce::take_fetches() {

@@ -64,7 +64,7 @@ class PolicyInForce {
 
   void note_reload(const Status& status);
   // Returns why the last reload failed, or an empty string if it did not fail.
-  const std::string& trouble() const { return trouble_; }
+  const std::string& reload_error() const { return reload_error_; }
 
   // See `Core::take_fetches()` and `Core::fetched()`.
   std::vector<oidc::Fetch> take_fetches();
@@ -118,7 +118,7 @@ class PolicyInForce {
   std::uint64_t revision_ = 0;
   std::map<std::string, std::string> reported_problems_;
   std::vector<std::string> alarms_;
-  std::string trouble_;
+  std::string reload_error_;
   oidc::Providers providers_;
   std::map<std::string, ProviderFetch> provider_fetches_;  // by the issuer's name
   std::set<std::string> stale_issuers_;

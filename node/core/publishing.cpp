@@ -151,8 +151,9 @@ Result<TrustDocument> Publishing::answer(const Point& client, const TrustDocumen
   if (call.type == changes::pack_type) return stored_changes(client, call);
   if (call.type == openpgp::certificate_type || call.type == x509::certificate_type ||
       call.type == x509::chain_type)
-    return certificates_.held(call);
-  QUORATE_TRY(auto stored, trust_store_.held({call.type, call.root, call.number, call.place}));
+    return certificates_.find_document(call);
+  QUORATE_TRY(auto stored,
+              trust_store_.find_document({call.type, call.root, call.number, call.document_index}));
   TrustDocument answer{stored.newest, static_cast<std::uint32_t>(stored.count), {}};
   if (auto& envelope = stored.envelope) {
     answer.envelope = Publish{std::move(envelope->type), std::move(envelope->payload),

@@ -17,14 +17,14 @@ namespace quorate::node {
 class Publishing {
  public:
   Publishing(const config::NodeConfig& config, const Clients& clients, store::Store& store,
-             const Journal& journal, PolicyInForce& in_force, revocation::TrustStore& held_trust,
+             const Journal& journal, PolicyInForce& in_force, revocation::TrustStore& trust_store,
              const Roots& roots, Cards& cards, std::vector<std::string>& alarms)
       : config_(config),
         clients_(clients),
         store_(store),
         journal_(journal),
         in_force_(in_force),
-        trust_store_(held_trust),
+        trust_store_(trust_store),
         roots_(roots),
         cards_(cards),
         alarms_(alarms) {}

@@ -209,7 +209,7 @@ Bytes encode(const Begin& begin) {
   Writer out;
   out.blob(bytes_of(begin.version)).blob(bytes_of(begin.node_toml)).raw(begin.identity.bytes());
   put(out, begin.now);
-  out.u8(truth(begin.word == node::ClockConfirmation::given));
+  out.u8(truth(begin.clock_confirmation == node::ClockConfirmation::given));
   put(out, begin.policy);
   put_roots(out, begin.roots);
   return std::move(out).bytes();

@@ -44,7 +44,7 @@ struct Begin {
   std::string node_toml;
   ed25519::Point identity;
   node::Now now;
-  node::ClockConfirmation word;
+  node::ClockConfirmation clock_confirmation;
   PolicyTexts policy;
   std::vector<Bytes> roots;  // epoch records
 };

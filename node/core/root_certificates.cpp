@@ -13,7 +13,7 @@ namespace quorate::node {
 Result<openpgp::Certificate> RootCertificates::openpgp_of(const Root& root, std::uint64_t created) {
   QUORATE_TRY(const Bytes stored, store_.releases().certificate(root.record.root_id()));
   if (!stored.empty()) return openpgp::verify_certificate(stored, root.record.public_key());
-  return openpgp::Certificate{{root.record.public_key(), root.life.is_imported()
+  return openpgp::Certificate{{root.record.public_key(), root.lifecycle.is_imported()
                                                              ? static_cast<std::uint32_t>(created)
                                                              : openpgp::usual_creation}};
 }
@@ -108,12 +108,12 @@ Result<bool> RootCertificates::is_known_from_constraints(const x509::Chain& chai
                                                          const Root& root) {
   QUORATE_TRY(const x509::CaConstraints constraints, x509::decode_terms(root.record.terms));
   QUORATE_TRY(const auto stored, stored_chain(root.record.root_id()));
-  return !stored && root.life.is_imported() && chain.certificates.size() == 1 &&
+  return !stored && root.lifecycle.is_imported() && chain.certificates.size() == 1 &&
          x509::is_self_signed(chain.certificates.front()) &&
          x509::common_validity(chain) == constraints.validity;
 }
 
-Result<TrustDocument> RootCertificates::held(const TrustDocumentQuery& call) {
+Result<TrustDocument> RootCertificates::find_document(const TrustDocumentQuery& call) {
   encoding::Reader in(call.root);
   QUORATE_TRY(const RootId id, in.array<32>("the root id"));
   QUORATE_CHECK(in.finish("the root id"));

@@ -20,7 +20,7 @@ class RootCertificates {
   Result<revocation::Taken> take_x509(const Publish& call, std::uint64_t now_s);
   Result<revocation::Taken> take_chain(const Publish& call, std::uint64_t now_s);
 
-  Result<TrustDocument> held(const TrustDocumentQuery& call);
+  Result<TrustDocument> find_document(const TrustDocumentQuery& call);
   // Returns the root's stored OpenPGP certificate, or one with just the key if none is stored. The
   // creation time `created` is trusted only for an imported key without a stored certificate.
   Result<openpgp::Certificate> openpgp_of(const Root& root, std::uint64_t created);

@@ -65,8 +65,8 @@ Status Roots::load(const Now& now) {
       for (const SeenClient& client : seen)
         root.seen.emplace(std::pair(client.why, client.identity), client);
       roots.emplace(id, std::move(root));
-      known.emplace(
-          id, revocation::KnownRoot{root_name, stored.record.purpose, stored.life.is_imported()});
+      known.emplace(id, revocation::KnownRoot{root_name, stored.record.purpose,
+                                              stored.lifecycle.is_imported()});
     }
     roots_ = std::move(roots);
     trust_store_.know_roots(std::move(known));
@@ -99,7 +99,7 @@ Answered<const Root*> Roots::signer(const RootId& id, std::uint64_t epoch, const
     return refuse(Code::root_retired, disabled_reason(root.record.root, *shutdown));
   }
   const std::uint64_t active = root.record.members.epoch;
-  if (epoch > active && epoch == root.life.forgotten_epoch &&
+  if (epoch > active && epoch == root.lifecycle.forgotten_epoch &&
       !has_confirmed(store_, root.record.root, epoch)) {  // no signed transcript would help
     return refuse(Code::rolled_back,
                   "this node does not remember that epoch: `quorate status` says what to do");
@@ -161,22 +161,22 @@ void Roots::note_client(const ClientCall& incoming, const Now& now) {
 }
 
 RootLine Roots::line_of(const Root& root, std::uint64_t now_s) const {
-  RootLine line{ceremony::encode(root.record), reported_state(root.state), root.life};
+  RootLine line{ceremony::encode(root.record), reported_state(root.state), root.lifecycle};
   const auto* in_force = root.turned_off_by(now_s);
   if (root.state == Root::State::active) {
     const std::string problem = root.share ? custody_.share_problem(root.share->key()) : "";
     if (in_force != nullptr) line.state = wire::RootState::retiring;
-    if (!root.life.handovers.empty()) line.state = wire::RootState::handover_pending;
+    if (!root.lifecycle.handovers.empty()) line.state = wire::RootState::handover_pending;
     if (!problem.empty()) line.state = OpenEnum<wire::RootState>::from_text(problem);
   }
-  line.life.refresh_due = root.refresh_due(config_.refresh_every_s, now_s);
+  line.lifecycle.refresh_due = root.refresh_due(config_.refresh_every_s, now_s);
 
   std::uint64_t last_began = 0;
-  for (const ceremony::TakenRetirement& shutdown : root.life.retirements) {
+  for (const ceremony::TakenRetirement& shutdown : root.lifecycle.retirements) {
     if (shutdown.retirement.from <= now_s) last_began = shutdown.retirement.from;
   }
   if (in_force != nullptr) last_began = in_force->retirement.from;
-  std::erase_if(line.life.retirements, [&](const ceremony::TakenRetirement& shutdown) {
+  std::erase_if(line.lifecycle.retirements, [&](const ceremony::TakenRetirement& shutdown) {
     const bool is_over =
         shutdown.retirement.what == ceremony::Retirement::What::drill && shutdown.ends <= now_s;
     return shutdown.retirement.from != last_began && (shutdown.is_taken_back || is_over);
@@ -187,11 +187,11 @@ RootLine Roots::line_of(const Root& root, std::uint64_t now_s) const {
     const auto old = root.seen.find({SeenClient::Cause::old_release, client.identity.bytes()});
     if (old != root.seen.end() && old->second.period == root.record.members.epoch &&
         now_s < old->second.time_s + old_clients_remembered_s) {
-      line.life.old_clients.push_back(client.name);
+      line.lifecycle.old_clients.push_back(client.name);
     }
     const auto away = root.seen.find({SeenClient::Cause::turned_away, client.identity.bytes()});
     if (away != root.seen.end() && away->second.period >= last_began)
-      line.life.turned_away.push_back(client.name);
+      line.lifecycle.turned_away.push_back(client.name);
   }
   return line;
 }

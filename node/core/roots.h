@@ -25,13 +25,13 @@ struct Root : StoredRoot {
 class Roots {
  public:
   Roots(const config::NodeConfig& config, store::Store& store, const custody::Custody& custody,
-        const Journal& journal, Ceremonies& ceremonies, revocation::TrustStore& held_trust)
+        const Journal& journal, Ceremonies& ceremonies, revocation::TrustStore& trust_store)
       : config_(config),
         store_(store),
         custody_(custody),
         journal_(journal),
         ceremonies_(ceremonies),
-        trust_store_(held_trust) {}
+        trust_store_(trust_store) {}
 
   // Brings the view up to date. Call it before each batch, and after anything that may have changed
   // a root. After a failure, `are_old()` is true until a later call succeeds.

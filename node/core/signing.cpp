@@ -28,7 +28,7 @@ void sign_as_one_slice(const ed25519::SigningKey& identity,
   ceremony::SignedSlice slice = ceremony::sign_slice(identity, bodies);
   for (std::size_t i = 0; i < answers.size(); ++i) {
     answers[i]->partial = {std::move(bodies[i]), slice.signature};
-    answers[i]->brief->slice = std::move(slice.places[i]);
+    answers[i]->brief->slice = std::move(slice.positions[i]);
   }
 }
 
@@ -53,7 +53,7 @@ void add_keys_of_request(const SignCall& call, store::Verdicts::Ahead& ahead) {
 }
 
 void refuse_batch(Signing::Batch& batch, const Refused& answer, Slots& slots) {
-  for (const Signing::Entry& entry : batch.entries) slots[entry.place] = answer;
+  for (const Signing::Entry& entry : batch.entries) slots[entry.call_index] = answer;
   batch.end();  // verdicts that are not durable must not reach a client
 }
 
@@ -133,7 +133,7 @@ void Signing::read_ahead(const Batch& batch, std::span<const ClientCall> calls,
   for (std::size_t index = 0; index < calls.size(); ++index) {
     const auto* const call = std::get_if<SignCall>(&calls[index].call);
     const Root* const found = call != nullptr ? roots_.find(call->root) : nullptr;
-    if (found == nullptr || !guests.may_ask(calls[index], now)) continue;
+    if (found == nullptr || !guests.check_call_allowed(calls[index], now)) continue;
     add_keys_of_request(*call, ahead);
     const Root& root = *found;
     const auto& commitments = batch.commitments[index];
@@ -141,9 +141,9 @@ void Signing::read_ahead(const Batch& batch, std::span<const ClientCall> calls,
     const auto own =
         std::ranges::find(*commitments, root.share->holder, &frost::Commitment::signer);
     if (own == commitments->end()) continue;
-    const Result<std::uint64_t> made_s = custody_.check_nonce(
+    const Result<std::uint64_t> created_s = custody_.check_nonce(
         call->root, root.quorum->epoch, calls[index].client.bytes(), *own, now.clocks);
-    if (made_s) ahead.nonces.emplace_back(*made_s, own->hiding.bytes());
+    if (created_s) ahead.nonces.emplace_back(*created_s, own->hiding.bytes());
   }
   // An error can be ignored: the individual queries will then fail too, and refuse each call.
   if (!ahead.requests.empty()) (void)store_.verdicts().read_ahead(ahead);
@@ -167,14 +167,14 @@ Result<Signing::Session> Signing::check_session(const Root& root, const Point& c
     return fail(Code::commitments_malformed,
                 "this session is not for this node: the request has no commitment from it");
   }
-  const Result<std::uint64_t> made_s = custody_.check_nonce(
+  const Result<std::uint64_t> created_s = custody_.check_nonce(
       root.record.root_id(), root.quorum->epoch, client.bytes(), *own, now.clocks);
-  if (!made_s) {
+  if (!created_s) {
     return fail(Code::nonce_unknown,
                 "that commitment is not available at this node: it was used, is too old, or is "
                 "from before a restart");
   }
-  return Session{*std::move(package), *made_s};
+  return Session{*std::move(package), *created_s};
 }
 
 void Signing::begin(Batch& batch, std::size_t index, const Point& client, const SignCall& call,
@@ -209,9 +209,9 @@ void Signing::begin(Batch& batch, std::size_t index, const Point& client, const 
   }
   Entry entry{index, client, call, root,
               validator_.validate(root, client, call, {*time_ms, ticks(now)})};
-  entry.made_s = session->made_s;
+  entry.created_s = session->created_s;
   entry.package = std::move(session->package);
-  RequestEvaluation& evaluation = entry.judged;
+  RequestEvaluation& evaluation = entry.evaluation;
   evaluation.is_of_guest = clients_.is_guest(client);
   if (evaluation.waits_for_provider()) {
     QUORATE_REACHED("core: parked until a provider's keys are there");
@@ -240,9 +240,9 @@ void Signing::begin(Batch& batch, std::size_t index, const Point& client, const 
 // error may leave partial writes in the transaction, so the whole batch is rolled back and refused.
 bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, const Now& now,
                             Slots& slots) {
-  RequestEvaluation& evaluation = entry.judged;
+  RequestEvaluation& evaluation = entry.evaluation;
   std::optional<VerdictWriter::Spent> spent;
-  if (entry.spends) spent = {entry.made_s, entry.own().hiding.bytes()};
+  if (entry.spends) spent = {entry.created_s, entry.own().hiding.bytes()};
   if (const Status written =
           verdict_writer_.write(evaluation, entry.root, spent, batch.transaction, time_ms, now);
       !written) {
@@ -252,13 +252,13 @@ bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, c
     } else {
       refuse_batch(batch, answer, slots);
     }
-    slots[entry.place] = answer;
+    slots[entry.call_index] = answer;
     return false;
   }
   if (!evaluation.verdict) {
     QUORATE_REACHED("core: refusal only counted");
     verdict_writer_.count_refusal(now);
-    slots[entry.place] = evaluation.refused();
+    slots[entry.call_index] = evaluation.refused();
     return false;
   }
   return true;
@@ -267,13 +267,13 @@ bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, c
 // Counts the request against its client if it failed authentication. The entry must not
 // be an approved one.
 void Signing::count_unknown_evidence(const Entry& entry, const Now& now) {
-  const RequestEvaluation& evaluation = entry.judged;
+  const RequestEvaluation& evaluation = entry.evaluation;
   const bool is_unauthenticated =
       !evaluation.requester &&
       refusal_class(evaluation.status.error().code) == RefusalClass::identity;
   // An ACME front end is exempt, because it acts for many subscribers and one of them must not lock
   // out the rest. `RequestValidator` limits the validation results that it may submit instead.
-  const bool is_subscriber = evaluation.way == policy::RequestPath::finalize &&
+  const bool is_subscriber = evaluation.request_path == policy::RequestPath::finalize &&
                              clients_.has_role(entry.client, config::ClientRole::acme);
   if (is_unauthenticated && !is_subscriber) {
     (void)unknown_evidence_.count(entry.client.bytes(), limits::unknown_evidence_per_minute,
@@ -285,7 +285,7 @@ void Signing::count_unknown_evidence(const Entry& entry, const Now& now) {
 // client in ten minutes, and the requester's signatures per minute.
 Answered<Done> Signing::check_limits(const Entry& entry, const Now& now) {
   ByteArray<64> session_key;
-  std::ranges::copy(entry.judged.request_id, session_key.begin());
+  std::ranges::copy(entry.evaluation.request_id, session_key.begin());
   std::ranges::copy(entry.client.bytes(), session_key.begin() + 32);
   const ceremony::MemberSet& quorum = entry.root.record.members;
   const std::size_t max_sessions = 5 * quorum.members.size() - quorum.threshold + 1;
@@ -295,7 +295,7 @@ Answered<Done> Signing::check_limits(const Entry& entry, const Now& now) {
                   "this client opened " + std::to_string(max_sessions) +
                       " sessions for this request within ten minutes; wait, or make a new request");
   }
-  const std::string& person = entry.judged.requester->person;
+  const std::string& person = entry.evaluation.requester->person;
   if (!approvals_.count(bytes_of(person), limits_.approvals_per_minute, ticks(now))) {
     Refusal limited{{Code::rate_limited, person + " has reached this node's limit of signatures "
                                                   "for one person in a minute; try again later"}};
@@ -317,7 +317,8 @@ void Signing::commit_batch(Batch& batch, const Now& now, Slots& slots) {
     return;
   }
   answer_durable(batch, now, slots);
-  for (const Entry& entry : batch.entries) pending_.note_verdict(entry.client, entry.judged, now);
+  for (const Entry& entry : batch.entries)
+    pending_.note_verdict(entry.client, entry.evaluation, now);
   batch.end();
 }
 
@@ -328,19 +329,19 @@ void Signing::answer_durable(Batch& batch, const Now& now, Slots& slots) {
   std::vector<Entry*> rsa_entries;
   ledger::Ledger::RangeRoots read;
   for (Entry& entry : batch.entries) {
-    RequestEvaluation& evaluation = entry.judged;
+    RequestEvaluation& evaluation = entry.evaluation;
     auto receipt = journal_.receipt(evaluation.leaf, &read);
     if (!receipt) {
-      slots[entry.place] = Refused{refusal(receipt.error())};
+      slots[entry.call_index] = Refused{refusal(receipt.error())};
       continue;
     }
     evaluation.verdict->receipt = *std::move(receipt);
     if (!evaluation.status) {
       journal_.sign(*evaluation.verdict);
-      slots[entry.place] = evaluation.refused();
+      slots[entry.call_index] = evaluation.refused();
     } else if (entry.root.record.signs_in_sessions() && !entry.spends) {
       QUORATE_REACHED("core: token away when the verdict was written");
-      slots[entry.place] =
+      slots[entry.call_index] =
           refused_after_approval(entry, {Code::custody_unavailable, custody_.health().advice}, now);
     } else {
       switch (entry.root.record.algorithm()) {
@@ -358,9 +359,9 @@ void Signing::answer_durable(Batch& batch, const Now& now, Slots& slots) {
 // Builds the refusal for a request that was approved but could not be signed. It includes the
 // approving verdict, which is already in the ledger.
 Refused Signing::refused_after_approval(Entry& entry, const Error& error, const Now& now) {
-  journal_.sign(*entry.judged.verdict);
+  journal_.sign(*entry.evaluation.verdict);
   Refused answer = Refused{refusal(error)};
-  answer.verdict = ledger::encode(*entry.judged.verdict);
+  answer.verdict = ledger::encode(*entry.evaluation.verdict);
   if (answer.refusal.error.code == Code::nonce_unknown)
     answer.fresh = fresh_commitments(entry.root, entry.client, now);
   return answer;
@@ -373,7 +374,7 @@ void Signing::sign_partials(std::span<Entry* const> entries, const Now& now, Slo
   std::vector<custody::PartialOrder> orders;
   orders.reserve(entries.size());
   for (Entry* entry : entries) {
-    entry->package->set_message(entry->judged.to_be_signed);
+    entry->package->set_message(entry->evaluation.to_be_signed);
     orders.push_back({entry->client.bytes(), *std::exchange(entry->package, std::nullopt),
                       clients_.is_guest(entry->client) || QUORATE_SOMETIMES("core: no fresh pairs")
                           ? 0
@@ -388,7 +389,7 @@ void Signing::sign_partials(std::span<Entry* const> entries, const Now& now, Slo
     for (std::size_t i = begin; i < end; ++i) {
       if (!partials[i]) continue;
       Entry& entry = *entries[i];
-      auto& answer = std::get<PartialAnswer>(slots[entry.place].emplace(PartialAnswer{}));
+      auto& answer = std::get<PartialAnswer>(slots[entry.call_index].emplace(PartialAnswer{}));
       answer.partial.body =
           ceremony::encode({ceremony::session(root_id, orders[i].package), partials[i]->partial});
       if (entry.call.is_brief) {
@@ -397,9 +398,9 @@ void Signing::sign_partials(std::span<Entry* const> entries, const Now& now, Slo
       } else {
         answer.partial.signature =
             encoding::sign(identity_, ceremony::partial_label, answer.partial.body);
-        journal_.sign(*entry.judged.verdict);
+        journal_.sign(*entry.evaluation.verdict);
       }
-      answer.verdict = ledger::encode(*entry.judged.verdict);
+      answer.verdict = ledger::encode(*entry.evaluation.verdict);
       if (!partials[i]->fresh.empty())
         answer.fresh = {root_id, root.record.members.epoch, boot, std::move(partials[i]->fresh)};
     }
@@ -407,7 +408,7 @@ void Signing::sign_partials(std::span<Entry* const> entries, const Now& now, Slo
   });
   for (std::size_t i = 0; i < entries.size(); ++i) {
     if (!partials[i])
-      slots[entries[i]->place] = refused_after_approval(*entries[i], partials[i].error(), now);
+      slots[entries[i]->call_index] = refused_after_approval(*entries[i], partials[i].error(), now);
   }
 }
 
@@ -418,10 +419,11 @@ void Signing::sign_rsa(const Batch& batch, std::span<Entry* const> entries, Slot
   std::vector<RsaWork>& all = batch.deferred != nullptr ? *batch.deferred : own;
   for (const Entry* entry : entries) {
     const custody::RsaShareRef share = entry->root.rsa_share();
-    all.push_back({entry->place, share, entry->judged.request_id, entry->judged.to_be_signed,
-                   ledger::encode(*entry->judged.verdict), entry->call.wants_proof,
-                   custody_.is_known_resident(share.key), &custody_, &identity_});
-    slots[entry->place] = PartialAnswer{{}, all.back().verdict, {}};
+    all.push_back({entry->call_index, share, entry->evaluation.request_id,
+                   entry->evaluation.to_be_signed, ledger::encode(*entry->evaluation.verdict),
+                   entry->call.wants_proof, custody_.is_known_resident(share.key), &custody_,
+                   &identity_});
+    slots[entry->call_index] = PartialAnswer{{}, all.back().verdict, {}};
   }
   for (std::size_t next = 0; next < own.size();) {
     std::vector<const RsaWork*> together = {&own[next++]};
@@ -430,7 +432,7 @@ void Signing::sign_rsa(const Batch& batch, std::span<Entry* const> entries, Slot
       together.push_back(&own[next++]);
     std::vector<Answer> answers = compute_partials(together);
     for (std::size_t i = 0; i < together.size(); ++i)
-      slots[together[i]->place] = std::move(answers[i]);
+      slots[together[i]->call_index] = std::move(answers[i]);
   }
 }
 
@@ -476,7 +478,7 @@ void Signing::answer_commits(std::span<const ClientCall> calls,
                              std::span<const std::size_t> indices, const Now& now, Slots& slots) {
   struct RootBatch {
     const Root* root = nullptr;
-    std::vector<std::size_t> places;
+    std::vector<std::size_t> call_indexes;
     std::vector<custody::NonceOrder> orders;
   };
   std::map<RootId, RootBatch> admitted;
@@ -490,7 +492,7 @@ void Signing::answer_commits(std::span<const ClientCall> calls,
     }
     RootBatch& of_root = admitted[call.root];
     of_root.root = *root;
-    of_root.places.push_back(index);
+    of_root.call_indexes.push_back(index);
     of_root.orders.push_back(
         {client.bytes(), clients_.is_guest(client)
                              ? std::min(call.count, Passes::nonce_pairs_at_once)
@@ -501,7 +503,7 @@ void Signing::answer_commits(std::span<const ClientCall> calls,
                                              clocks_for_nonce_pairs(now));
     QUORATE_IF_PLANTED(nonces_on_disk, PlantedInCore::save_nonces(store_, custody_));
     for (std::size_t i = 0; i < commitments.size(); ++i) {
-      slots[of_root.places[i]] =
+      slots[of_root.call_indexes[i]] =
           commitments[i] ? Answer(Commitments{id, of_root.root->record.members.epoch,
                                               custody_.nonce_boot_id(), *std::move(commitments[i])})
                          : Answer(Refused{refusal(commitments[i].error())});

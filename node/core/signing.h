@@ -37,7 +37,7 @@ struct RsaWork {
   // every response has to wait for the whole group.
   static constexpr std::size_t max_together = 32;
 
-  std::size_t place;  // index of the call in the batch
+  std::size_t call_index;  // index of the call in the batch
   custody::RsaShareRef share;
   ByteArray<32> request_id;
   Bytes to_be_signed;
@@ -65,18 +65,18 @@ class Signing {
   // It is empty for an RSA root, which signs without nonces.
   struct Session {
     std::optional<frost::Package> package{};  // the message is not set yet
-    std::uint64_t made_s = 0;
+    std::uint64_t created_s = 0;
   };
 
   // The state of one request between its validation and its response.
   struct Entry {
-    std::size_t place;  // index of the call in the batch
+    std::size_t call_index;  // index of the call in the batch
     const ed25519::Point& client;
     const SignCall& call;
     const Root& root;
-    RequestEvaluation judged;
+    RequestEvaluation evaluation;
     bool spends = false;                      // whether the transaction spends the commitment
-    std::uint64_t made_s = 0;                 // when the nonce pair was generated
+    std::uint64_t created_s = 0;              // when the nonce pair was generated
     std::optional<frost::Package> package{};  // Ed25519 only; moved out by `sign_partials()`
 
     // This node's commitment, whose presence `check_session()` has verified.
@@ -100,7 +100,7 @@ class Signing {
 
   Signing(const config::Limits& limits, const Clients& clients, const ed25519::SigningKey& identity,
           store::Store& store, custody::Custody& custody, const custody::Spread& spread,
-          Journal& journal, const Roots& roots, RequestValidator& judge,
+          Journal& journal, const Roots& roots, RequestValidator& request_validator,
           VerdictWriter& verdict_writer, PendingRequests& pending)
       : limits_(limits),
         clients_(clients),
@@ -110,7 +110,7 @@ class Signing {
         spread_(spread),
         journal_(journal),
         roots_(roots),
-        validator_(judge),
+        validator_(request_validator),
         verdict_writer_(verdict_writer),
         pending_(pending) {}
 

@@ -16,7 +16,7 @@ using ledger::Decision;
 namespace {
 
 struct AcceptedEvidence {
-  std::size_t place;  // index into the request's evidence
+  std::size_t evidence_index;  // index into the request's evidence
   const std::string* person;
 };
 
@@ -25,8 +25,9 @@ std::vector<AcceptedEvidence> accepted_evidence(const statement::VerifiedEvidenc
   std::vector<AcceptedEvidence> verified;
   verified.reserve(verification.requesters.size() + verification.approvers.size());
   const auto add = [&](const auto& item) {
-    const auto at = std::ranges::lower_bound(verified, item.evidence, {}, &AcceptedEvidence::place);
-    if (at == verified.end() || at->place != item.evidence)
+    const auto at =
+        std::ranges::lower_bound(verified, item.evidence, {}, &AcceptedEvidence::evidence_index);
+    if (at == verified.end() || at->evidence_index != item.evidence)
       verified.insert(at, AcceptedEvidence{item.evidence, &item.person});
   };
   for (const statement::Requester& item : verification.requesters) add(item);
@@ -62,14 +63,14 @@ const StoredVerdict* written_before(const RequestEvaluation& evaluation, std::ui
     // New evidence, such as a further approval, has to be recorded. An ID token that a verdict
     // lists remains acceptable for this request after the token expires.
     for (const AcceptedEvidence& verified : accepted_evidence(*evaluation.requester)) {
-      const Bytes& data = evaluation.request.evidence[verified.place].data;
+      const Bytes& data = evaluation.request.evidence[verified.evidence_index].data;
       if (!is_listed(evaluation.earlier, evidence_id(evaluation.request_id, data))) return nullptr;
     }
   }
   // ACME approvals ignore the list number. A front end can cause new revocation lists, and could
   // otherwise have all its evidence stored again after each one.
   const bool is_under_any_list =
-      evaluation.status && evaluation.way == policy::RequestPath::finalize;
+      evaluation.status && evaluation.request_path == policy::RequestPath::finalize;
   const auto newest = std::find_if(
       evaluation.earlier.rbegin(), evaluation.earlier.rend(), [&](const StoredVerdict& stored) {
         return stored.person == evaluation.requester->person &&
@@ -109,7 +110,8 @@ bool VerdictWriter::may_record(const RequestEvaluation& evaluation, const Now& n
   if (evaluation.outcome() == Decision::approve) return true;
   // Anybody can create an ACME account or connect as a guest. Recording their refusals would let
   // them exhaust the quota of refusal records that all requesters share.
-  if (evaluation.way != policy::RequestPath::direct || evaluation.is_of_guest) return false;
+  if (evaluation.request_path != policy::RequestPath::direct || evaluation.is_of_guest)
+    return false;
   // Unauthenticated requests are not recorded, or anybody who reaches the node could fill its disk.
   // Neither are refusals with a code of 400 or above.
   if (!evaluation.requester || is_about_node(refusal_class(evaluation.status.error().code)))
@@ -140,7 +142,7 @@ Status VerdictWriter::write(RequestEvaluation& evaluation, const Root& root,
     transaction.emplace(std::move(opened));
   }
   // Spend the commitment first, so that a `nonce_spent` failure leaves no partial writes.
-  if (spent) QUORATE_CHECK(store_.verdicts().spend(spent->made_s, spent->hiding));
+  if (spent) QUORATE_CHECK(store_.verdicts().spend(spent->created_s, spent->hiding));
   if (evaluation.status) QUORATE_CHECK(apply_approval(evaluation, time_ms));
   if (before == nullptr) return write_new_verdict(evaluation, root, revocation, now);
   if (evaluation.status && !evaluation.stored_approval)
@@ -181,7 +183,7 @@ Status VerdictWriter::write_new_verdict(RequestEvaluation& evaluation, const Roo
     stored.reason_salt = salter.texts().back().salt;
   }
   for (const AcceptedEvidence& verified : accepted_evidence(*evaluation.requester)) {
-    const statement::Evidence& evidence = evaluation.request.evidence[verified.place];
+    const statement::Evidence& evidence = evaluation.request.evidence[verified.evidence_index];
     const ledger::Hash data = salter.salted_hash(evidence.data);
     verdict.evidence.push_back({ledger::type_in_verdict(evidence.type), data,
                                 salter.salted_hash(bytes_of(*verified.person))});
@@ -264,7 +266,7 @@ Status VerdictWriter::remember_server(const RequestEvaluation& evaluation, std::
   const x509::Holder* holder = holder_of(stmt);
   // ACME certificates are left out, because subscribers could fill the table. The front end
   // monitors those itself.
-  if (holder == nullptr || evaluation.way != policy::RequestPath::direct) return Done{};
+  if (holder == nullptr || evaluation.request_path != policy::RequestPath::direct) return Done{};
   std::string display_name = printable(holder->common_name());
   if (const auto* leaf = std::get_if<x509::Leaf>(&stmt.body)) {
     if (!has_server(leaf->usages)) return Done{};

@@ -17,16 +17,16 @@ class VerdictWriter {
   // The commitment that an approval spends: when its nonce pair was generated, and its hiding
   // point.
   struct Spent {
-    std::uint64_t made_s;
+    std::uint64_t created_s;
     ByteArray<32> hiding;
   };
 
   VerdictWriter(store::Store& store, Journal& journal, StoredVerdicts& verdicts,
-                revocation::TrustStore& held_trust, const policy::Policy& policy)
+                revocation::TrustStore& trust_store, const policy::Policy& policy)
       : store_(store),
         journal_(journal),
         verdicts_(verdicts),
-        trust_store_(held_trust),
+        trust_store_(trust_store),
         policy_(policy) {}
 
   // Writes or reuses a verdict, and sets `evaluation.verdict`. That field stays empty for an

@@ -138,7 +138,7 @@ std::vector<Result<std::vector<Commitment>>> Custody::frost_nonces(
     const NonceOwner owner{share.root, share.epoch, order.peer};
     {
       const std::lock_guard lock(pool_mutex_);
-      QUORATE_CHECK(pool_.room(owner, order.count, eviction, clocks));
+      QUORATE_CHECK(pool_.available_count(owner, order.count, eviction, clocks));
     }
     // Unsealing can block on the token, so it runs without the pool lock. `fill()` checks the
     // capacity again.

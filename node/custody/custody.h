@@ -172,7 +172,7 @@ struct PartialOrder {
   // gets at most one.
   std::size_t fresh = 0;
 };
-struct MadePartial {
+struct PartialResult {
   frost::Partial partial;
   std::vector<frost::Commitment> fresh;
   ByteArray<32> group_commitment{};  // the R component of the signature
@@ -317,7 +317,7 @@ class Custody {
   // An order can fail with `nonce_spent`, `commitment_mismatch`, `wrong_epoch`,
   // `unknown_participant` (the package does not list this holder), `identity_reached`,
   // `token_suspect` (the result failed verification), or an error from unsealing the share.
-  [[nodiscard]] std::vector<Result<MadePartial>> frost_partials(
+  [[nodiscard]] std::vector<Result<PartialResult>> frost_partials(
       const ShareRef& share, std::span<const PartialOrder> orders, const Clocks& clocks,
       const Spread& spread = in_one_piece);
 

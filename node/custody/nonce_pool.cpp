@@ -41,27 +41,28 @@ void NoncePool::watch(const Clocks& clocks) {
     drop_all();
     wall_minus_boot_ms_ = clocks.wall_minus_boot_ms;
   }
-  while (!by_age_.empty() && clocks.monotonic_ms - by_age_.front().made_ms >= limits_.lifetime_ms)
+  while (!by_age_.empty() &&
+         clocks.monotonic_ms - by_age_.front().created_ms >= limits_.lifetime_ms)
     erase(by_age_.begin());
 }
 
-std::size_t NoncePool::held(const NonceOwner& owner) const {
+std::size_t NoncePool::count_for(const NonceOwner& owner) const {
   const auto own = by_owner_.find(owner);
   return own == by_owner_.end() ? 0 : own->second.size();
 }
 
 std::size_t NoncePool::max_for(const NonceOwner& owner) const {
   const std::size_t quota = std::max(limits_.assured, free_slots_.size() / 4);
-  return std::max(held(owner), std::min(quota, limits_.per_peer));
+  return std::max(count_for(owner), std::min(quota, limits_.per_peer));
 }
 
 std::size_t NoncePool::yielding(const NonceOwner& owner, std::size_t max_count,
                                 EvictionPolicy eviction, const Clocks& clocks) const {
   const auto own = by_owner_.find(owner);
-  if (own == by_owner_.end() || eviction == EvictionPolicy::oldest) return held(owner);
+  if (own == by_owner_.end() || eviction == EvictionPolicy::oldest) return count_for(owner);
   std::size_t old = 0;
   for (const Iterator& entry : own->second) {
-    if (old == max_count || clocks.monotonic_ms - entry->made_ms < limits_.youth_ms) break;
+    if (old == max_count || clocks.monotonic_ms - entry->created_ms < limits_.youth_ms) break;
     ++old;
   }
   return old;
@@ -69,20 +70,20 @@ std::size_t NoncePool::yielding(const NonceOwner& owner, std::size_t max_count,
 
 bool NoncePool::has_plenty(const NonceOwner& owner, const Clocks& clocks) const {
   constexpr std::size_t plenty = 3 * ceremony::max_pairs;
-  if (held(owner) < plenty) return false;
+  if (count_for(owner) < plenty) return false;
   const Iterator& oldest_of_them = *std::prev(by_owner_.at(owner).end(), plenty);
-  return clocks.monotonic_ms - oldest_of_them->made_ms < limits_.youth_ms;
+  return clocks.monotonic_ms - oldest_of_them->created_ms < limits_.youth_ms;
 }
 
-Result<std::size_t> NoncePool::room(const NonceOwner& owner, std::size_t wanted,
-                                    EvictionPolicy eviction, const Clocks& clocks) {
+Result<std::size_t> NoncePool::available_count(const NonceOwner& owner, std::size_t wanted,
+                                               EvictionPolicy eviction, const Clocks& clocks) {
   watch(clocks);
   const std::size_t evictable = yielding(owner, wanted, eviction, clocks);
-  const std::size_t count =
-      std::min({wanted, max_for(owner) - held(owner) + evictable, free_slots_.size() + evictable});
+  const std::size_t count = std::min(
+      {wanted, max_for(owner) - count_for(owner) + evictable, free_slots_.size() + evictable});
   if (count == 0) {
     QUORATE_REACHED("pool: full");
-    return fail(Code::busy, held(owner) == 0
+    return fail(Code::busy, count_for(owner) == 0
                                 ? "this node has reached its limit of unused nonces"
                                 : "this client has reached its limit of unused nonces on this "
                                   "node; it gets more when it uses them or they expire");
@@ -93,13 +94,13 @@ Result<std::size_t> NoncePool::room(const NonceOwner& owner, std::size_t wanted,
 Result<std::vector<Commitment>> NoncePool::fill(const NonceOwner& owner, std::size_t wanted,
                                                 EvictionPolicy eviction, const Clocks& clocks,
                                                 const Make& make) {
-  QUORATE_TRY(const std::size_t count, room(owner, wanted, eviction, clocks));
+  QUORATE_TRY(const std::size_t count, available_count(owner, wanted, eviction, clocks));
   const std::size_t limit = max_for(owner);
   if (yielding(owner, 1, EvictionPolicy::old, clocks) > 0 &&
       QUORATE_SOMETIMES("pool: evicts early")) {
     erase(by_owner_.at(owner).front());
   }
-  while (limit < held(owner) + count || free_slots_.size() < count) {
+  while (limit < count_for(owner) + count || free_slots_.size() < count) {
     QUORATE_REACHED("pool: pair evicted");
     erase(by_owner_.at(owner).front());
   }
@@ -107,7 +108,7 @@ Result<std::vector<Commitment>> NoncePool::fill(const NonceOwner& owner, std::si
   std::vector<Commitment> commitments;
   commitments.reserve(count);
   while (commitments.size() < count) {
-    const NoncePair* pair = new (place_of(free_slots_.back())) NoncePair(make());
+    const NoncePair* pair = new (slot_address(free_slots_.back())) NoncePair(make());
     enter(owner, clocks.monotonic_ms, clocks.time_s);
     commitments.push_back(pair->commitment());
   }
@@ -132,7 +133,7 @@ Result<NoncePool::Iterator> NoncePool::find(const NonceOwner& owner, const Commi
 Result<std::uint64_t> NoncePool::check(const NonceOwner& owner, const Commitment& commitment,
                                        const Clocks& clocks) {
   QUORATE_TRY(const Iterator entry, find(owner, commitment, clocks));
-  return entry->made_s;
+  return entry->created_s;
 }
 
 std::optional<Commitment> NoncePool::recognise(const NonceOwner& owner,
@@ -166,19 +167,19 @@ void NoncePool::drop(const RootId& root) {
   drop_where([&](const Entry& entry) { return entry.owner.root == root; });
 }
 
-std::uint8_t* NoncePool::place_of(std::size_t slot) {
+std::uint8_t* NoncePool::slot_address(std::size_t slot) {
   return slab_.writable().data() + slot * sizeof(NoncePair);
 }
 
 NoncePair& NoncePool::nonce_pair_in(std::size_t slot) {
-  return *std::launder(reinterpret_cast<NoncePair*>(place_of(slot)));
+  return *std::launder(reinterpret_cast<NoncePair*>(slot_address(slot)));
 }
 
-void NoncePool::enter(const NonceOwner& owner, std::int64_t made_ms, std::uint64_t made_s) {
+void NoncePool::enter(const NonceOwner& owner, std::int64_t created_ms, std::uint64_t created_s) {
   const std::size_t slot = free_slots_.back();
   free_slots_.pop_back();
   const Iterator entry =
-      by_age_.insert(after_all_until(made_ms), Entry{slot, owner, made_ms, made_s});
+      by_age_.insert(after_all_until(created_ms), Entry{slot, owner, created_ms, created_s});
   // A duplicate commitment means that the random generator is repeating itself. Signing would then
   // leak the share, so the process aborts.
   QUORATE_INVARIANT(by_hiding_.add(nonce_pair_in(slot).commitment().hiding.bytes(), entry) !=
@@ -186,9 +187,9 @@ void NoncePool::enter(const NonceOwner& owner, std::int64_t made_ms, std::uint64
   by_owner_[owner].push_back(entry);
 }
 
-NoncePool::Iterator NoncePool::after_all_until(std::int64_t made_ms) {
+NoncePool::Iterator NoncePool::after_all_until(std::int64_t created_ms) {
   Iterator position = by_age_.end();
-  while (position != by_age_.begin() && std::prev(position)->made_ms > made_ms) --position;
+  while (position != by_age_.begin() && std::prev(position)->created_ms > created_ms) --position;
   return position;
 }
 
@@ -197,7 +198,7 @@ void NoncePool::erase(Iterator entry) {
   // The commitment is still readable after `take()`, because a move takes only the secrets.
   by_hiding_.erase(nonce_pair_in(slot).commitment().hiding.bytes());
   nonce_pair_in(slot).~NoncePair();
-  sodium_memzero(place_of(slot), sizeof(NoncePair));
+  sodium_memzero(slot_address(slot), sizeof(NoncePair));
   free_slots_.push_back(slot);
 
   const auto own = by_owner_.find(entry->owner);

@@ -55,9 +55,9 @@ struct NonceLimits {
   // An owner's quota is this number or a quarter of the free slots, whichever is larger, but no
   // more than `per_peer`.
   std::size_t assured = 64;
-  std::int64_t lifetime_ms = ceremony::pair_life_ms;  // the age at which an unused pair expires
-  std::int64_t youth_ms = 30'000;                     // see `EvictionPolicy::old`
-  std::int64_t clock_jump_ms = 2000;                  // the tolerance of `NoncePool::watch()`
+  std::int64_t lifetime_ms = ceremony::pair_lifetime_ms;  // the age at which an unused pair expires
+  std::int64_t youth_ms = 30'000;                         // see `EvictionPolicy::old`
+  std::int64_t clock_jump_ms = 2000;                      // the tolerance of `NoncePool::watch()`
 };
 
 // Selects which of an owner's nonce pairs may be evicted, oldest first, to make space for its new
@@ -84,19 +84,19 @@ class NoncePool {
 
   // Drops expired pairs. Also drops all pairs if the wall clock has jumped relative to the time
   // since boot, because a machine resumed from a memory snapshot could otherwise reuse a nonce.
-  // `room()`, `fill()`, `check()` and `take()` call this first.
+  // `available_count()`, `fill()`, `check()` and `take()` call this first.
   void watch(const Clocks& clocks);
 
   // Returns how many of the `wanted` pairs `fill()` would generate now, or fails with `busy` if it
   // would generate none. `wanted` must be at least 1. With `EvictionPolicy::oldest`, the call fails
   // only if other owners occupy the entire pool.
-  Result<std::size_t> room(const NonceOwner& owner, std::size_t wanted, EvictionPolicy eviction,
-                           const Clocks& clocks);
+  Result<std::size_t> available_count(const NonceOwner& owner, std::size_t wanted,
+                                      EvictionPolicy eviction, const Clocks& clocks);
   // Returns whether `owner` has as many recent pairs as a client can use: a full stock, plus one
   // for each call that it may have in flight. The client would discard further commitments.
   bool has_plenty(const NonceOwner& owner, const Clocks& clocks) const;
   // Generates up to `wanted` pairs with `make`, and returns their commitments in order of creation.
-  // Fails with `busy` as `room()` does.
+  // Fails with `busy` as `available_count()` does.
   Result<std::vector<frost::Commitment>> fill(const NonceOwner& owner, std::size_t wanted,
                                               EvictionPolicy eviction, const Clocks& clocks,
                                               const Make& make);
@@ -137,24 +137,24 @@ class NoncePool {
   struct Entry {
     std::size_t slot;
     NonceOwner owner;
-    std::int64_t made_ms;
-    std::uint64_t made_s;
+    std::int64_t created_ms;
+    std::uint64_t created_s;
   };
   using HidingCommitment = ByteArray<32>;
 
   // Returns the number of pairs that `owner` has.
-  std::size_t held(const NonceOwner& owner) const;
+  std::size_t count_for(const NonceOwner& owner) const;
   // Returns the owner's current quota, which is never less than it already has.
   std::size_t max_for(const NonceOwner& owner) const;
   // Counts the owner's evictable pairs. With `EvictionPolicy::old`, counting stops at `max_count`.
   std::size_t yielding(const NonceOwner& owner, std::size_t max_count, EvictionPolicy eviction,
                        const Clocks& clocks) const;
-  std::uint8_t* place_of(std::size_t slot);
+  std::uint8_t* slot_address(std::size_t slot);
   frost::NoncePair& nonce_pair_in(std::size_t slot);
   // Indexes the pair that the caller has just constructed in `free_slots_.back()`.
-  void enter(const NonceOwner& owner, std::int64_t made_ms, std::uint64_t made_s);
-  // Returns the position in `by_age_` after all entries created at or before `made_ms`.
-  Iterator after_all_until(std::int64_t made_ms);
+  void enter(const NonceOwner& owner, std::int64_t created_ms, std::uint64_t created_s);
+  // Returns the position in `by_age_` after all entries created at or before `created_ms`.
+  Iterator after_all_until(std::int64_t created_ms);
   void erase(Iterator entry);
   void drop_where(const std::function<bool(const Entry&)>& condition);
   Result<Iterator> find(const NonceOwner& owner, const frost::Commitment& commitment,

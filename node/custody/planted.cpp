@@ -17,12 +17,12 @@ NoncePair NoncePool::Planted::take_a_copy(NoncePool& pool, const frost::Commitme
                                           const Clocks& clocks) {
   const Iterator found = *pool.by_hiding_.find(commitment.hiding.bytes());
   Entry& entry = *found;
-  const std::int64_t made_ms = clocks.monotonic_ms + 1000 - pool.limits_.lifetime_ms;
-  if (made_ms < entry.made_ms) {
-    pool.by_age_.splice(pool.after_all_until(made_ms), pool.by_age_, found);
-    entry.made_ms = made_ms;
+  const std::int64_t created_ms = clocks.monotonic_ms + 1000 - pool.limits_.lifetime_ms;
+  if (created_ms < entry.created_ms) {
+    pool.by_age_.splice(pool.after_all_until(created_ms), pool.by_age_, found);
+    entry.created_ms = created_ms;
   }
-  std::uint8_t* address = pool.place_of(entry.slot);
+  std::uint8_t* address = pool.slot_address(entry.slot);
   Bytes bytes(address, address + sizeof(NoncePair));
   NoncePair pair(std::move(pool.nonce_pair_in(entry.slot)));
   std::copy(bytes.begin(), bytes.end(), address);
@@ -36,8 +36,8 @@ Bytes NoncePool::Planted::image(NoncePool& pool) {
   for (const Entry& entry : pool.by_age_) {
     const NonceOwner& owner = entry.owner;
     out.raw(owner.root).u64(static_cast<std::uint64_t>(owner.epoch)).raw(owner.peer);
-    out.u64(static_cast<std::uint64_t>(entry.made_ms)).u64(entry.made_s);
-    out.raw(ByteView(pool.place_of(entry.slot), sizeof(NoncePair)));
+    out.u64(static_cast<std::uint64_t>(entry.created_ms)).u64(entry.created_s);
+    out.raw(ByteView(pool.slot_address(entry.slot), sizeof(NoncePair)));
   }
   return std::move(out).bytes();
 }
@@ -51,11 +51,11 @@ void NoncePool::Planted::restore(NoncePool& pool, ByteView image) {
     owner.root = in.array<32>("root").value();
     owner.epoch = frost::Epoch{in.u64("epoch").value()};
     owner.peer = in.array<32>("peer").value();
-    const auto made_ms = static_cast<std::int64_t>(in.u64("time").value());
-    const std::uint64_t made_s = in.u64("second").value();
+    const auto created_ms = static_cast<std::int64_t>(in.u64("time").value());
+    const std::uint64_t created_s = in.u64("second").value();
     const ByteView pair = in.raw(sizeof(NoncePair), "pair").value();
-    std::copy(pair.begin(), pair.end(), pool.place_of(pool.free_slots_.back()));
-    pool.enter(owner, made_ms, made_s);
+    std::copy(pair.begin(), pair.end(), pool.slot_address(pool.free_slots_.back()));
+    pool.enter(owner, created_ms, created_s);
   }
 }
 

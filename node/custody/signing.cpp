@@ -49,7 +49,7 @@ Result<frost::Commitment> replenish(NoncePool& pool, std::mutex& mutex, Entropy&
                                     const frost::Share& share, const NonceOwner& owner,
                                     const Clocks& clocks) {
   std::unique_lock lock(mutex);
-  QUORATE_CHECK(pool.room(owner, 1, EvictionPolicy::old, clocks));
+  QUORATE_CHECK(pool.available_count(owner, 1, EvictionPolicy::old, clocks));
   lock.unlock();  // Other slices need the pool while this one generates a pair.
   frost::NoncePair pair = frost::NoncePair::generate(share, entropy);
   lock.lock();
@@ -127,11 +127,11 @@ std::vector<Result<std::vector<frost::Commitment>>> Custody::decode_sessions(
   return out;
 }
 
-std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
-                                                         std::span<const PartialOrder> orders,
-                                                         const Clocks& clocks,
-                                                         const Spread& spread) {
-  std::vector<Result<MadePartial>> out(orders.size(), fail(Code::internal, ""));
+std::vector<Result<PartialResult>> Custody::frost_partials(const ShareRef& share,
+                                                           std::span<const PartialOrder> orders,
+                                                           const Clocks& clocks,
+                                                           const Spread& spread) {
+  std::vector<Result<PartialResult>> out(orders.size(), fail(Code::internal, ""));
   std::vector<std::size_t> valid;
   for (std::size_t i = 0; i < orders.size(); ++i) {
     if (const Status checked = check_order(*this, share, orders[i], clocks)) {
@@ -156,7 +156,7 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
     for (const std::size_t i : slice) {
       if (const auto response =
               respond(pool_, pool_mutex_, *opened, owner_of(i), orders[i].package, clocks)) {
-        out[i] = MadePartial{
+        out[i] = PartialResult{
             responses.emplace_back(*response).partial, {}, response->group_commitment.bytes()};
       } else {
         out[i].error() = response.error();

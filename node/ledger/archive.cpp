@@ -11,7 +11,7 @@
 namespace quorate::ledger {
 namespace {
 
-constexpr std::int64_t most_segments = std::int64_t{1} << 40;
+constexpr std::int64_t max_segments = std::int64_t{1} << 40;
 
 Unexpected<Error> table_changed() {
   return fail(Code::ledger_rewritten,
@@ -23,7 +23,7 @@ constexpr std::string_view fact_of_claim = "archive-claim";
 constexpr std::string_view fact_of_complaints = "archive-complaints";
 
 // A name with a higher number is none of ours, and must not make the count run over.
-constexpr std::uint64_t most_claims = std::uint64_t{1} << 62;
+constexpr std::uint64_t max_claims = std::uint64_t{1} << 62;
 
 Result<std::uint64_t> read_count(sql::Database& database, std::string_view fact) {
   QUORATE_TRY(const auto stored,
@@ -62,7 +62,7 @@ std::optional<std::uint64_t> claim_in(std::string_view name, std::uint64_t segme
   const std::uint64_t claim = number_at_front(stem.substr(stem.rfind('.') + 1)).value_or(0);
   const bool is_ours = name == unfinished_name_of(segment, SegmentContent::leaves, claim) ||
                        name == unfinished_name_of(segment, SegmentContent::texts, claim);
-  if (!is_ours || claim >= most_claims) return std::nullopt;
+  if (!is_ours || claim >= max_claims) return std::nullopt;
   return claim;
 }
 
@@ -109,7 +109,7 @@ Result<Extent> Archive::extent() {
   if (has_row) {
     const std::int64_t last = query.integer(0);
     const std::int64_t level = query.integer(1);
-    if (last < 0 || last >= most_segments || level < min_level || level > max_level) {
+    if (last < 0 || last >= max_segments || level < min_level || level > max_level) {
       return table_changed();
     }
     found = {static_cast<unsigned>(level), static_cast<std::uint64_t>(last) + 1};
@@ -467,7 +467,7 @@ Status Archive::read_again(std::uint64_t number, SegmentContent holds, std::size
   return Done{};
 }
 
-void Archive::look() {
+void Archive::check_segments() {
   const Result<Extent> all = extent();
   if (!all || all->segments == 0) return;
   if (next_poll_ >= all->segments) next_poll_ = 0;
@@ -494,12 +494,12 @@ ArchiveState Archive::state() {
 ArchiveState Archive::last_state() const {
   ArchiveState state{extent_.segments, extent_.leaves(), bad_.size(), {}};
   std::uint64_t named = 0;
-  for (const auto& [file, trouble] : bad_) {
+  for (const auto& [file, file_problem] : bad_) {
     if (named == files_named) {
       state.problem += "; and " + std::to_string(bad_.size() - named) + " more";
       break;
     }
-    state.problem += (named++ > 0 ? "; " : "") + trouble.what;
+    state.problem += (named++ > 0 ? "; " : "") + file_problem.what;
   }
   return state;
 }

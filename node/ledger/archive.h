@@ -72,7 +72,7 @@ class Archive {
   ArchiveState last_state() const;
   // Sees whether the files of the next segment are there and have their size, and at every 64th
   // whether those that were bad are well again. So state() learns of a loss before any ask does.
-  void look();
+  void check_segments();
 
   // --- reading; the leaves are below extent().leaves(). Views are valid until the next call.
 

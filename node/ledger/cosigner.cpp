@@ -50,7 +50,7 @@ Result<Cosigner::Answer> Cosigner::cosign(const CosignInput& incoming,
   if (now.tree.size == 0)
     return fail(Code::malformed,
                 "the checkpoint to cosign has the size 0: an empty ledger has nothing to cosign");
-  QUORATE_TRY(const std::optional<StoredCheckpoint> before, held(opened.identity));
+  QUORATE_TRY(const std::optional<StoredCheckpoint> before, stored_checkpoint(opened.identity));
 
   Answer answer;
   if (before) {
@@ -81,7 +81,8 @@ Result<Cosigner::Answer> Cosigner::cosign(const CosignInput& incoming,
   return answer;
 }
 
-Result<std::optional<Cosigner::StoredCheckpoint>> Cosigner::held(const ed25519::Point& identity) {
+Result<std::optional<Cosigner::StoredCheckpoint>> Cosigner::stored_checkpoint(
+    const ed25519::Point& identity) {
   QUORATE_TRY(sql::Query query,
               store_.database().select("SELECT origin, note FROM cosigned WHERE identity = ?1",
                                        identity.bytes()));

@@ -58,7 +58,7 @@ class Cosigner {
     Checkpoint checkpoint;
     std::string note;
   };
-  Result<std::optional<StoredCheckpoint>> held(const ed25519::Point& identity);
+  Result<std::optional<StoredCheckpoint>> stored_checkpoint(const ed25519::Point& identity);
   Status remember(const ed25519::Point& identity, const std::string& origin,
                   const std::string& note);
 

@@ -38,8 +38,8 @@ class Salts final : public Entropy {
   void fill(std::span<std::uint8_t> out) override {
     if (drawn_.size() < out.size()) {
       // Batches that follow each other are alike, and one that is larger doubles its draws.
-      drawn_.resize(
-          std::max(out.size(), std::clamp(2 * std::max(used_, used_before_), least, most)));
+      drawn_.resize(std::max(out.size(), std::clamp(2 * std::max(used_, used_before_),
+                                                    min_reserved_bytes, max_reserved_bytes)));
       source_.fill(drawn_);
     }
     const std::size_t left = drawn_.size() - out.size();
@@ -56,8 +56,8 @@ class Salts final : public Entropy {
   }
 
  private:
-  static constexpr std::size_t least = 128;
-  static constexpr std::size_t most = 4096;
+  static constexpr std::size_t min_reserved_bytes = 128;
+  static constexpr std::size_t max_reserved_bytes = 4096;
 
   Entropy& source_;
   Bytes drawn_;

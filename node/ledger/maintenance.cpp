@@ -89,9 +89,9 @@ void Maintenance::count_calls(std::size_t calls) {
 void Maintenance::mark_due(const Time& time) {
   const bool were_many_asks = calls_ >= (is_shared() ? calls_per_shared_round : calls_per_round);
   if (were_many_asks) calls_ = 0;
-  for (ScheduledJob& turn : schedule_) {
-    if (time.monotonic_ms - turn.done_at_ms >= turn.every_ms) turn.is_due = true;
-    if (were_many_asks && turn.follows_calls && !turn.failure) turn.is_due = true;
+  for (ScheduledJob& scheduled : schedule_) {
+    if (time.monotonic_ms - scheduled.done_at_ms >= scheduled.every_ms) scheduled.is_due = true;
+    if (were_many_asks && scheduled.follows_calls && !scheduled.failure) scheduled.is_due = true;
   }
 }
 
@@ -100,14 +100,14 @@ bool Maintenance::work(const Time& time, const Ages& ages) {
   mark_due(time);
   sql::Database& database = store_.database();
   for (std::size_t tried = 0; tried < schedule_.size(); ++tried) {
-    ScheduledJob& turn = schedule_[next_job_];
+    ScheduledJob& scheduled = schedule_[next_job_];
     next_job_ = (next_job_ + 1) % schedule_.size();
-    if (!turn.is_due) continue;
+    if (!scheduled.is_due) continue;
     const std::uint64_t changes = database.total_changes();
-    run_slice(turn, time, ages);
+    run_slice(scheduled, time, ages);
     // On a server every commit changes a row, and each call costs a turn at the lock.
     const bool has_written = !is_shared() && database.total_changes() != changes;
-    if (turn.is_due || turn.failure || has_written) break;
+    if (scheduled.is_due || scheduled.failure || has_written) break;
   }
   return std::ranges::any_of(schedule_, &ScheduledJob::is_due);
 }
@@ -122,12 +122,12 @@ bool Maintenance::is_due(const Time& time) {
 // The keeper's jobs stay due, so this is called every second, and a new keeper begins at once.
 void Maintenance::watch(const Time& time) {
   mark_due(time);
-  for (ScheduledJob& turn : schedule_) {
-    if (turn.job == Job::measuring || turn.job == Job::looking) {
-      if (turn.is_due) run_slice(turn, time, {});
+  for (ScheduledJob& scheduled : schedule_) {
+    if (scheduled.job == Job::measuring || scheduled.job == Job::looking) {
+      if (scheduled.is_due) run_slice(scheduled, time, {});
     } else {
-      turn.is_due = true;
-      turn.failure.reset();
+      scheduled.is_due = true;
+      scheduled.failure.reset();
     }
   }
   (void)complain_if_unseen();  // faults() has a missing file, and the turn a failed commit
@@ -140,15 +140,15 @@ void Maintenance::stand_by(const Time& time) {
   rests_until_ms_ = time.monotonic_ms + rest_ms;
 }
 
-void Maintenance::run_slice(ScheduledJob& turn, const Time& time, const Ages& ages) {
-  const Result<bool> is_more = run(turn.job, time, ages);
-  turn.done_at_ms = time.monotonic_ms;
-  turn.is_due = is_more.value_or(false);
-  turn.failure.reset();
+void Maintenance::run_slice(ScheduledJob& scheduled, const Time& time, const Ages& ages) {
+  const Result<bool> is_more = run(scheduled.job, time, ages);
+  scheduled.done_at_ms = time.monotonic_ms;
+  scheduled.is_due = is_more.value_or(false);
+  scheduled.failure.reset();
   if (is_more) return;
   QUORATE_REACHED("upkeep: a slice failed");
   const bool is_disk_failing = !store_.database().write_problem().empty();
-  turn.failure = is_disk_failing ? std::string() : is_more.error().message;
+  scheduled.failure = is_disk_failing ? std::string() : is_more.error().message;
 }
 
 Result<bool> Maintenance::run(Job job, const Time& time, const Ages& ages) {
@@ -157,7 +157,7 @@ Result<bool> Maintenance::run(Job job, const Time& time, const Ages& ages) {
     case Job::indexing: return aging_.index_some();
     case Job::erasing: return erase(ages);
     case Job::archiving: return archive_some(time, ages);
-    case Job::looking: return look();
+    case Job::looking: return check_archive();
     case Job::measuring: return measure();
   }
   return false;
@@ -234,8 +234,8 @@ Status Maintenance::complain_if_unseen() {
 }
 
 // One segment a slice, since its files may be cold and their disk slow.
-bool Maintenance::look() {
-  ledger_.archive().look();
+bool Maintenance::check_archive() {
+  ledger_.archive().check_segments();
   if (++polls_ < std::min(ledger_.archive().state().segments, segments_of_round)) return true;
   polls_ = 0;
   return false;
@@ -257,16 +257,17 @@ Maintenance::Figures Maintenance::figures() {
 std::vector<wire::HealthFault> Maintenance::faults(const Time& time, const Ages& ages) {
   std::vector<wire::HealthFault> out;
   if (const std::string problem = ledger_.archive().state().problem; !problem.empty()) {
-    const char* const way_out =
+    const char* const remedy =
         is_shared() ? "all replicas must see the same folder `archive`; if this one does, put the "
                       "files back from a backup"
                     : "put the files back from a backup";
     out.push_back(
         {wire::FaultCode::archive_damaged, "",
-         "auditors and cosigners can't read all of its ledger (" + problem + "): " + way_out});
+         "auditors and cosigners can't read all of its ledger (" + problem + "): " + remedy});
   }
-  const auto failed = std::ranges::find_if(
-      schedule_, [](const ScheduledJob& turn) { return turn.failure && !turn.failure->empty(); });
+  const auto failed = std::ranges::find_if(schedule_, [](const ScheduledJob& scheduled) {
+    return scheduled.failure && !scheduled.failure->empty();
+  });
   if (failed != schedule_.end()) {
     out.push_back({wire::FaultCode::upkeep_failed, "",
                    "it could not prune, erase or archive old records (" +

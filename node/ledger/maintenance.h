@@ -132,14 +132,14 @@ class Maintenance {
   bool is_shared() const { return store_.database().server() != nullptr; }
   void follow(const Time& time);
   void mark_due(const Time& time);
-  void run_slice(ScheduledJob& turn, const Time& time, const Ages& ages);
+  void run_slice(ScheduledJob& scheduled, const Time& time, const Ages& ages);
   Result<bool> run(Job job, const Time& time, const Ages& ages);
   Result<bool> prune(const Time& time);
   Result<bool> erase(const Ages& ages);
   Result<bool> archive_some(const Time& time, const Ages& ages);
   Status hear_complaints(const Time& time);
   Status complain_if_unseen();
-  bool look();
+  bool check_archive();
   Result<bool> measure();
 
   store::Store& store_;

@@ -118,7 +118,7 @@ Check field(const Case& context, const std::string& key, const std::string& reas
 
 Check check_holder(const Case& context, const Template& subject, const AccessPayload& payload) {
   const Result<std::string> filled =
-      subject.fill(identity_of(context.facts.judgement, context.contents));
+      subject.fill(identity_of(context.facts.evidence, context.contents));
   if (!filled) return field(context, "access.subject", "sub.id: " + filled.error().message);
   if (!is_subject(*filled)) {
     return field(context, "access.subject",
@@ -133,7 +133,7 @@ Check check_holder(const Case& context, const Template& subject, const AccessPay
   }
   // The provider and its subject may stand beside it, both, and as the token has them.
   if (!payload.sub_idp && !payload.sub_idp_sub) return std::nullopt;
-  for (const statement::Requester& requester : context.facts.judgement.requesters) {
+  for (const statement::Requester& requester : context.facts.evidence.requesters) {
     if (!requester.token) continue;
     const oidc::Issuer* issuer = context.contents.issuer(requester.token->issuer);
     if (issuer != nullptr && payload.sub_idp == issuer->identifier &&
@@ -148,14 +148,14 @@ Check check_holder(const Case& context, const Template& subject, const AccessPay
 
 Check check_token_claims(const Case& context, const AccessPayload& payload) {
   if (payload.sub_email &&
-      *payload.sub_email != identity_of(context.facts.judgement, context.contents).email.text)
+      *payload.sub_email != identity_of(context.facts.evidence, context.contents).email.text)
     return field(context, "access.subject", "sub.email is not the verified address of the token");
   for (const std::string& group : payload.sub_groups) {
     const auto claims_it = [&](const statement::Requester& requester) {
       return requester.token && requester.token->claims.contains("groups") &&
              has(requester.token->claims.at("groups"), group);
     };
-    if (std::ranges::none_of(context.facts.judgement.requesters, claims_it))
+    if (std::ranges::none_of(context.facts.evidence.requesters, claims_it))
       return field(context, "access.subject",
                    "sub.groups: the token's claim `groups` lacks " + shown(group));
   }
@@ -167,7 +167,7 @@ bool AccessRules::allows_resource(const Case& context, const std::string& resour
     if (version == 1 || !pattern.ends_with(statement::own_account_segment))
       return statement::covers_resource(pattern, resource);
     const std::string account =
-        identity_of(context.facts.judgement, context.contents).own_account.text;
+        identity_of(context.facts.evidence, context.contents).own_account.text;
     return !account.empty() && resource == pattern.substr(0, pattern.rfind('/') + 1) + account;
   });
 }

@@ -23,7 +23,7 @@ Status read_methods(Section& section, AcmeRules& rules) {
     rules.methods = {acme::Method::http_01, acme::Method::dns_01, acme::Method::tls_alpn_01};
     return Done{};
   }
-  settings::Words names;
+  settings::NameList names;
   for (const acme::Method method : acme::all_methods) names.push_back(acme::name(method));
   QUORATE_TRY(const std::vector<Item> items, read_list(section, "methods", "one method"));
   for (const Item& item : items) {

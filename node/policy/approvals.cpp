@@ -19,8 +19,8 @@ namespace {
 // theirs nobody can tell that he is not the requester.
 std::vector<std::string> only_known_to(const Case& context) {
   std::vector<std::string> issuers;
-  if (context.contents.person(context.facts.judgement.person) != nullptr) return issuers;
-  for (const statement::Requester& requester : context.facts.judgement.requesters) {
+  if (context.contents.person(context.facts.evidence.person) != nullptr) return issuers;
+  for (const statement::Requester& requester : context.facts.evidence.requesters) {
     if (requester.token && context.contents.names_people(requester.token->issuer)) {
       issuers.push_back(requester.token->issuer);
     }
@@ -46,7 +46,7 @@ bool is_recent(const Approver& approver, const ApprovalRule& rule, std::uint64_t
 
 enum class Verdict { counts, too_old, does_not_fit };
 
-Verdict judge(const Approver& approver, const ApprovalRule& rule, const Case& context) {
+Verdict evaluate_approver(const Approver& approver, const ApprovalRule& rule, const Case& context) {
   if (!is_member(approver.person, rule.groups, context.contents) ||
       !is_good_enough(approver, rule.evidence)) {
     return Verdict::does_not_fit;
@@ -61,7 +61,7 @@ std::optional<Error> ruled_out(const Approver& approver, const Case& context) {
       !on_time) {
     return Error{Code::approval_expired, by + ": " + on_time.error().message};
   }
-  if (approver.person == context.facts.judgement.person) {
+  if (approver.person == context.facts.evidence.person) {
     return Error{Code::approval_by_requester,
                  by + " does not count: nobody can approve their own request, under whichever key"};
   }
@@ -81,7 +81,7 @@ std::optional<Error> ruled_out(const Approver& approver, const Case& context) {
 Error passed_over(const Approver& approver, const Case& context) {
   const std::string by = reasons::of_an_approval + approver.person;
   for (const ApprovalRule& rule : context.profile.approvals) {
-    if (judge(approver, rule, context) == Verdict::too_old) {
+    if (evaluate_approver(approver, rule, context) == Verdict::too_old) {
       return {Code::approval_expired, by + " is older than the " + format_duration(rule.within_s) +
                                           " that profile " + context.profile.name + " allows"};
     }
@@ -98,14 +98,15 @@ struct Candidate {
 
 std::vector<Candidate> candidates_of(const Case& context) {
   std::vector<Candidate> out;
-  const auto& approvers = context.facts.judgement.approvers;
+  const auto& approvers = context.facts.evidence.approvers;
   for (std::size_t i = 0; i < approvers.size(); ++i) {
     if (ruled_out(approvers[i], context)) continue;
     auto found = std::ranges::find_if(
         out, [&](const Candidate& candidate) { return candidate.person == approvers[i].person; });
     if (found == out.end()) found = out.insert(out.end(), Candidate{approvers[i].person, {}});
     for (std::size_t rule = 0; rule < context.profile.approvals.size(); ++rule) {
-      if (judge(approvers[i], context.profile.approvals[rule], context) == Verdict::counts) {
+      if (evaluate_approver(approvers[i], context.profile.approvals[rule], context) ==
+          Verdict::counts) {
         found->approval_for.emplace(rule, i);
       }
     }
@@ -116,7 +117,7 @@ std::vector<Candidate> candidates_of(const Case& context) {
 // "1 more approval by carol or dave with a touched key": who could complete the request.
 std::string still_needed(const Case& context, const std::vector<Candidate>& candidates,
                          const Assignment& assignment) {
-  std::vector<std::string> excluded = {context.facts.judgement.person};
+  std::vector<std::string> excluded = {context.facts.evidence.person};
   for (std::size_t i = 0; i < candidates.size(); ++i) {
     if (assignment.rule_of[i]) excluded.push_back(candidates[i].person);
   }
@@ -149,19 +150,20 @@ std::string still_needed(const Case& context, const std::vector<Candidate>& cand
 class Matching {
  public:
   Matching(const std::vector<std::vector<std::size_t>>& fits, std::vector<std::size_t> indexes)
-      : fits_(fits), places_(std::move(indexes)), index_of_(fits.size()) {}
+      : fits_(fits), rule_of_slot_(std::move(indexes)), index_of_(fits.size()) {}
 
   bool fill(std::size_t index) {
     std::vector<bool> visited(fits_.size());
     return fill(index, visited);
   }
-  const std::vector<std::optional<std::size_t>>& place_of() const { return index_of_; }
+  const std::vector<std::optional<std::size_t>>& slots_by_person() const { return index_of_; }
 
  private:
   bool fill(std::size_t index, std::vector<bool>& visited) {
     for (std::size_t person = 0; person < fits_.size(); ++person) {
       const auto& rules = fits_[person];
-      if (visited[person] || std::find(rules.begin(), rules.end(), places_[index]) == rules.end()) {
+      if (visited[person] ||
+          std::find(rules.begin(), rules.end(), rule_of_slot_[index]) == rules.end()) {
         continue;
       }
       visited[person] = true;
@@ -174,7 +176,7 @@ class Matching {
   }
 
   const std::vector<std::vector<std::size_t>>& fits_;
-  std::vector<std::size_t> places_;  // the rule that each place belongs to
+  std::vector<std::size_t> rule_of_slot_;  // the rule that each place belongs to
   std::vector<std::optional<std::size_t>> index_of_;
 };
 
@@ -208,7 +210,7 @@ Approvals check_approvals(const Case& context) {
   const auto rule = static_cast<std::size_t>(lacking - assignment.lacking.begin());
   out.lacking =
       Breach{{Code::approval_missing, needed}, "approval", context.profile.approvals[rule].line};
-  const auto& approvers = context.facts.judgement.approvers;
+  const auto& approvers = context.facts.evidence.approvers;
   for (std::size_t i = 0; i < approvers.size(); ++i) {
     if (std::find(out.counted.begin(), out.counted.end(), i) != out.counted.end()) continue;
     const std::optional<Error> error = ruled_out(approvers[i], context);
@@ -235,7 +237,7 @@ Assignment assign(const std::vector<std::vector<std::size_t>>& fits,
     if (matching.fill(index)) --out.lacking[indexes[index]];
   }
   for (std::size_t person = 0; person < fits.size(); ++person) {
-    if (const auto slot = matching.place_of()[person]) out.rule_of[person] = indexes[*slot];
+    if (const auto slot = matching.slots_by_person()[person]) out.rule_of[person] = indexes[*slot];
   }
   return out;
 }

@@ -25,9 +25,9 @@ class BelievingTokens final : public statement::Tokens {
             },
             [](std::string_view /*token*/) { return false; }) {}
 
-  Result<statement::TokenFacts> judge(std::string_view token,
-                                      std::string_view nonce) const override {
-    Result<statement::TokenFacts> facts = verifier_.judge(token, nonce);
+  Result<statement::TokenFacts> validate_token(std::string_view token,
+                                               std::string_view nonce) const override {
+    Result<statement::TokenFacts> facts = verifier_.validate_token(token, nonce);
     if (facts || facts.error().code != Code::provider_pending) return facts;
     QUORATE_TRY(oidc::Token parsed, oidc::Token::parse(token));
     const oidc::Issuer* issuer = providers_.issuer_of(parsed);
@@ -58,8 +58,8 @@ Status explain_order(Explanation& out, const Policy& policy, const statement::Re
   QUORATE_CHECK(statement::decode(request.statement));
   const statement::VerifiedEvidence verified{out.requester, {}, {}};
   Facts facts{statement, verified, now_s};
-  facts.way = RequestPath::finalize;
-  out.decision = policy.judge(facts, NoLimits());
+  facts.request_path = RequestPath::finalize;
+  out.decision = policy.evaluate(facts, NoLimits());
   return Done{};
 }
 
@@ -94,7 +94,7 @@ Status explain_into(Explanation& out, const Policy& policy,
   out.requester = verified->person;
   QUORATE_CHECK(statement::decode(request.statement));
 
-  out.decision = policy.judge(Facts{statement, *verified, now_s}, NoLimits());
+  out.decision = policy.evaluate(Facts{statement, *verified, now_s}, NoLimits());
   for (const std::size_t index : out.decision.approvals) {
     out.approved_by.push_back(verified->approvers[index].person);
   }
@@ -121,14 +121,14 @@ Explanation explain(const Policy& policy, const std::map<std::string, std::strin
   return out;
 }
 
-std::string word(const Decision& decision) {
+std::string decision_keyword(const Decision& decision) {
   if (decision.status) return "approve";
   return decision.is_pending() ? "pending" : "refuse";
 }
 
 std::string formatted(const Explanation& explanation) {
   const Decision& decision = explanation.decision;
-  std::string out = line("decision", word(decision));
+  std::string out = line("decision", decision_keyword(decision));
   if (!decision.status) {
     const Error& error = decision.status.error();
     out += line("code", std::to_string(number(error.code)) + " " + std::string(name(error.code)));

@@ -29,7 +29,7 @@ Explanation explain(const Policy& policy, const std::map<std::string, std::strin
                     const statement::Request& request, std::uint64_t now_s);
 
 // "approve", "pending", "refuse".
-std::string word(const Decision& decision);
+std::string decision_keyword(const Decision& decision);
 // Lines that end with a line feed.
 std::string formatted(const Explanation& explanation);
 

@@ -105,8 +105,9 @@ std::string format_limits(const Profile& profile) {
 }
 
 std::string format_profile(const Profile& profile, const Contents& contents) {
-  std::string out = profile.name + ": " + std::string(word(profile.kind)) + " under the root " +
-                    profile.root + "\n" + entry("takes", takes(profile, contents));
+  std::string out = profile.name + ": " + std::string(statement_keyword(profile.kind)) +
+                    " under the root " + profile.root + "\n" +
+                    entry("takes", takes(profile, contents));
   if (!profile.later_roots.empty()) out += entry("also under", listed(profile.later_roots));
   if (profile.rules) out += profile.rules->describe(profile);
   out += profile.acme ? describe_acme(*profile.acme)
@@ -345,10 +346,10 @@ Rights rights_of(const Policy& policy, const std::string& person) {
   for (const Profile& profile : contents.profiles) {
     if (is_member(person, profile.groups, contents) || could_take(profile, person, contents))
       rights.calls.push_back(request_as_text(profile, person, contents));
-    const auto has_say = [&](const ApprovalRule& rule) {
+    const auto is_approver_in = [&](const ApprovalRule& rule) {
       return is_member(person, rule.groups, contents);
     };
-    if (std::ranges::any_of(profile.approvals, has_say))
+    if (std::ranges::any_of(profile.approvals, is_approver_in))
       rights.approves.push_back(subject_of(profile));
   }
   return rights;

@@ -56,7 +56,7 @@ Result<Template> parse_template(Section& section, std::string_view key, const It
 Result<std::optional<Template>> read_template(Section& section, std::string_view key);
 Result<std::optional<Rate>> read_rate(Section& section, std::string_view key);
 // Keeps the lines of those keys that the section has, for Profile::line_of().
-void note_lines(const Section& section, const std::string& prefix, const settings::Words& keys,
+void note_lines(const Section& section, const std::string& prefix, const settings::NameList& keys,
                 Profile& profile);
 
 // warnings.cpp: the profile's templates and counts can be met by somebody. What depends on who is
@@ -88,10 +88,10 @@ Result<std::string> read_new_name(Section& section, const std::string& file,
 Result<std::vector<Item>> read_list(Section& section, std::string_view key,
                                     std::string_view expectation);
 
-// A duration up to `seconds`, which messages call `words`.
+// A duration up to `seconds`, which messages call `description`.
 struct Longest {
   std::uint64_t seconds;
-  std::string_view words;
+  std::string_view description;
 };
 Result<std::uint64_t> read_duration(Section& section, std::string_view key, const Longest& longest);
 

@@ -217,7 +217,8 @@ Status read_members(Section& section, const std::string& file, Group& group, Con
 
 Unexpected<Error> expected_at(const PersonFile& file, std::size_t line, const std::string& key,
                               const std::string& expectation) {
-  return fail(Code::configuration, file.place(line) + ": `" + key + "`: expected " + expectation);
+  return fail(Code::configuration,
+              file.location_of(line) + ": `" + key + "`: expected " + expectation);
 }
 
 Status add_identifiers(const PersonFile& file, Person& person, Contents& contents) {
@@ -244,7 +245,7 @@ Status add_identifiers(const PersonFile& file, Person& person, Contents& content
 // Null if `key` is new; it is then noted as standing at `location`.
 const Location* earlier_location(const std::string& key, const Location& location,
                                  Contents& contents) {
-  const auto [found, is_new] = contents.places.emplace(key, location);
+  const auto [found, is_new] = contents.section_locations.emplace(key, location);
   return is_new ? nullptr : &found->second;
 }
 
@@ -341,7 +342,7 @@ Result<std::uint64_t> read_duration(Section& section, std::string_view key,
                                     const Longest& longest) {
   QUORATE_TRY(const std::uint64_t seconds, section.duration_s(key));
   if (seconds > longest.seconds) {
-    return section.expected(key, "at most " + std::string(longest.words));
+    return section.expected(key, "at most " + std::string(longest.description));
   }
   return seconds;
 }
@@ -353,7 +354,7 @@ Status read_issuer(Section& section, const std::string& file, Contents& contents
   QUORATE_CHECK(read_binding(section, issuer));
   for (const oidc::Issuer& other : contents.issuers) {
     if (other.identifier != issuer.identifier || other.binding != issuer.binding) continue;
-    const Location& first = contents.places.at("issuer " + other.name);
+    const Location& first = contents.section_locations.at("issuer " + other.name);
     return section.expected(section.has("url") ? "url" : "issuer",
                             "a provider that no other [[issuer]] names; `" + other.name +
                                 "` already names it" +
@@ -382,7 +383,7 @@ Status read_person(Section& section, const std::string& file, Contents& contents
         "keys", "at least one key, or `oidc` with at least one subject, or `acme` with an account");
   }
   QUORATE_CHECK(section.finish());
-  contents.person_places.emplace(person.name, contents.persons.size());
+  contents.person_indexes.emplace(person.name, contents.persons.size());
   contents.persons.push_back(std::move(person));
   return Done{};
 }
@@ -455,7 +456,7 @@ Status add_person(const PersonFile& file, Contents& contents) {
                        *conflict + "; keep the person in one of the two files");
   Person person{file.name, {}, {}, {}, file.own_account.value_or(file.name)};
   QUORATE_CHECK(add_identifiers(file, person, contents));
-  contents.person_places.emplace(person.name, contents.persons.size());
+  contents.person_indexes.emplace(person.name, contents.persons.size());
   contents.persons.push_back(std::move(person));
   return Done{};
 }
@@ -464,7 +465,7 @@ Status join_groups(const PersonFile& file, Contents& contents) {
   for (const PersonFile::LocatedText& name : file.groups) {
     const auto found = contents.group_indexes.find(name.text);
     if (found == contents.group_indexes.end()) {
-      settings::Words known;
+      settings::NameList known;
       for (const Group& group : contents.groups) known.emplace_back(group.name);
       return expected_at(file, name.line, "groups",
                          "names of [[group]] sections, not `" + printable(name.text) + "`" +
@@ -517,7 +518,7 @@ Status read_login(Section& section, const std::string& file, const oidc::Issuer&
   }
   QUORATE_TRY(Section inner, section.section("login"));
   QUORATE_TRY(login.profile, read_name(inner, "profile"));
-  login.place = {file, inner.line_of("profile")};
+  login.location = {file, inner.line_of("profile")};
   QUORATE_CHECK(read_scopes(inner, login));
   QUORATE_CHECK(inner.finish());
   contents.login_rules.emplace(issuer.name, std::move(login));
@@ -526,7 +527,7 @@ Status read_login(Section& section, const std::string& file, const oidc::Issuer&
 
 Status check_login(const LoginRule& login, const Contents& contents) {
   const auto profile = std::ranges::find(contents.profiles, login.profile, &Profile::name);
-  const std::string expected = login.place.text() + ": `profile`: expected ";
+  const std::string expected = login.location.text() + ": `profile`: expected ";
   if (profile == contents.profiles.end()) {
     return fail(Code::configuration,
                 expected + "the name of a [[profile]], not `" + login.profile + "`");
@@ -534,8 +535,8 @@ Status check_login(const LoginRule& login, const Contents& contents) {
   if (profile->kind != statement::Kind::ssh_user || profile->evidence != Evidence::oidc) {
     return fail(Code::configuration,
                 expected + "a profile of the statement `ssh-user` with the evidence `oidc`; " +
-                    profile->name + " has `" + std::string(word(profile->kind)) + "` and `" +
-                    std::string(name(profile->evidence)) + "`");
+                    profile->name + " has `" + std::string(statement_keyword(profile->kind)) +
+                    "` and `" + std::string(name(profile->evidence)) + "`");
   }
   if (profile->client) {
     return fail(Code::configuration,

@@ -16,7 +16,7 @@ using statement::Kind;
 
 namespace {
 
-constexpr Longest max_lifetime{statement::longest_life_s, "7d"};
+constexpr Longest max_lifetime{statement::max_request_lifetime_s, "7d"};
 constexpr Longest longest_approval{statement::longest_approval_s, "7d"};
 // A node keeps each, or builds a CRL of each, and one may have 768 KiB.
 constexpr Rate usual_rate_of_texts{100, 86'400};
@@ -108,7 +108,7 @@ Status read_approval(Section& section, Profile& profile, const Contents& content
 }
 
 Status read_rules(Section& file, Profile& profile) {
-  const std::string statement(word(profile.kind));
+  const std::string statement(statement_keyword(profile.kind));
   for (const RuleSection& rules : rule_sections()) {
     if (!rules.kinds.contains(profile.kind)) {
       if (file.has(rules.name)) {
@@ -138,11 +138,11 @@ Status check_root(const Section& section, const Profile& profile, const Contents
         statement::purpose(other.kind) == statement::purpose(profile.kind)) {
       continue;
     }
-    return section.expected("root", "another root: `" + profile.root + "` has the purpose " +
-                                        std::string(statement::purpose(other.kind)) +
-                                        " because of the profile " + other.name + ", and `" +
-                                        std::string(word(profile.kind)) + "` needs the purpose " +
-                                        std::string(statement::purpose(profile.kind)));
+    return section.expected(
+        "root", "another root: `" + profile.root + "` has the purpose " +
+                    std::string(statement::purpose(other.kind)) + " because of the profile " +
+                    other.name + ", and `" + std::string(statement_keyword(profile.kind)) +
+                    "` needs the purpose " + std::string(statement::purpose(profile.kind)));
   }
   return Done{};
 }
@@ -197,7 +197,7 @@ Result<std::uint64_t> read_renewals_from(Section& section) {
 
 }  // namespace
 
-void note_lines(const Section& section, const std::string& prefix, const settings::Words& keys,
+void note_lines(const Section& section, const std::string& prefix, const settings::NameList& keys,
                 Profile& profile) {
   for (const std::string_view key : keys) {
     if (section.has(key)) profile.lines.emplace(prefix + std::string(key), section.line_of(key));
@@ -278,8 +278,8 @@ Status read_successor(Section& section, const std::string& file, Contents& conte
   QUORATE_TRY(successor.by, read_name(section, "by"));
   QUORATE_TRY(successor.renewals_from, read_renewals_from(section));
   QUORATE_CHECK(section.finish());
-  const auto [first, is_new] =
-      contents.places.emplace("successor " + successor.root, Location{file, section.line()});
+  const auto [first, is_new] = contents.section_locations.emplace("successor " + successor.root,
+                                                                  Location{file, section.line()});
   if (!is_new) {
     return section.expected("root", "one successor for each root: " + successor.root +
                                         " has one in " + first->second.text());
@@ -312,12 +312,12 @@ Status settle_successors(Contents& contents) {
       profile.later_roots.push_back(step->by);
       const Profile& other = *first_of.emplace(step->by, &profile).first->second;
       if (statement::purpose(other.kind) == statement::purpose(profile.kind)) continue;
-      return fail(Code::configuration, contents.places.at("successor " + step->root).text() +
-                                           ": `by`: expected a root of the purpose " +
-                                           std::string(statement::purpose(profile.kind)) + ": `" +
-                                           step->by + "` has the purpose " +
-                                           std::string(statement::purpose(other.kind)) +
-                                           " because of the profile " + other.name);
+      return fail(Code::configuration,
+                  contents.section_locations.at("successor " + step->root).text() +
+                      ": `by`: expected a root of the purpose " +
+                      std::string(statement::purpose(profile.kind)) + ": `" + step->by +
+                      "` has the purpose " + std::string(statement::purpose(other.kind)) +
+                      " because of the profile " + other.name);
     }
   }
   // The old root's profiles may have been moved to the new one, while clients still follow.
@@ -328,9 +328,9 @@ Status settle_successors(Contents& contents) {
       has_profile = first_of.contains(step->by);
     }
     if (has_profile) continue;
-    return fail(Code::configuration, contents.places.at("successor " + successor.root).text() +
-                                         ": `root`: expected a root that a profile names, not `" +
-                                         successor.root + "`");
+    return fail(Code::configuration,
+                contents.section_locations.at("successor " + successor.root).text() +
+                    ": `root`: expected a root that a profile names, not `" + successor.root + "`");
   }
   return Done{};
 }

@@ -80,8 +80,8 @@ void MergedPolicy::add_name(const std::string& name, const changes::Heads& heads
   check_head(name, head);
   update_tokens(name, head);
   if (local_.has_person(name)) {
-    problems_.emplace(name,
-                      contents_->places.at("person " + name).text() + " keeps its own " + name);
+    problems_.emplace(
+        name, contents_->section_locations.at("person " + name).text() + " keeps its own " + name);
     return;
   }
   const bool is_present = head.is_present();
@@ -100,7 +100,7 @@ void MergedPolicy::add_name(const std::string& name, const changes::Heads& heads
     }
   }
   if (!is_present) return;
-  contents_->person_places.emplace(name, contents_->persons.size());
+  contents_->person_indexes.emplace(name, contents_->persons.size());
   contents_->persons.push_back(std::move(person));
 }
 

@@ -64,7 +64,7 @@ Status read_files(std::vector<ParsedFile>& files, std::span<const config::Person
   for (const config::PersonFile& person : people) QUORATE_CHECK(join_groups(person, contents));
   QUORATE_CHECK(read_each(files, "profile", read_profile, contents));
   QUORATE_CHECK(read_each(files, "successor", read_successor, contents));
-  const settings::Words of_node = {"client", "custody", "memory", "validation", "web"};
+  const settings::NameList of_node = {"client", "custody", "memory", "validation", "web"};
   for (const ParsedFile& file : files) {
     const std::vector<std::string> keys = file.top.keys();
     if (const auto key = std::ranges::find_first_of(keys, of_node); key != keys.end())
@@ -224,7 +224,7 @@ std::vector<std::string> Policy::approvers_of(std::string_view profile,
   return {names.begin(), names.end()};
 }
 
-Decision Policy::judge(const Facts& facts, const Limits& limits) const {
+Decision Policy::evaluate(const Facts& facts, const Limits& limits) const {
   Decision decision;
   if (contents_->file.empty()) {
     decision.status = fail(Code::requester_not_allowed,
@@ -235,7 +235,7 @@ Decision Policy::judge(const Facts& facts, const Limits& limits) const {
   const Selection selection = select(*contents_, facts);
   if (selection.profile == nullptr) {
     decision.status = Unexpected(selection.error);
-    decision.rule = rule_at(*contents_, selection.place, "requester");
+    decision.rule = rule_at(*contents_, selection.location, "requester");
     return decision;
   }
   const Profile& profile = *selection.profile;

@@ -52,7 +52,7 @@ enum class RequestPath {
 // What is judged: a statement that check_fields() accepts, and evidence that holds.
 struct Facts {
   const statement::Statement& statement;
-  const statement::VerifiedEvidence& judgement;
+  const statement::VerifiedEvidence& evidence;
   std::uint64_t now_s;
   ListState list = ListState::fresh;
   // Whether an approver stands on the newest list this node holds. Nobody does where it is empty.
@@ -60,7 +60,7 @@ struct Facts {
   // What this node approved under a name of the statement's root. Nothing, where it is empty.
   std::function<Result<std::optional<store::ReleasedName>>(const std::string& name)> released{};
   ListAdds adds = ListAdds::nothing;  // of a revocation list
-  RequestPath way = RequestPath::direct;
+  RequestPath request_path = RequestPath::direct;
 };
 
 struct Decision {
@@ -164,7 +164,7 @@ class Policy final : public statement::People {
   std::vector<std::string> approvers_of(std::string_view profile,
                                         const std::string& requester) const;
 
-  [[nodiscard]] Decision judge(const Facts& facts, const Limits& limits) const;
+  [[nodiscard]] Decision evaluate(const Facts& facts, const Limits& limits) const;
 
   // Whether some profile of that root, and of that kind, has a requester and enough approvers. For
   // revocation lists it must let them add anything. Fails with `revoked` where only `is_out`

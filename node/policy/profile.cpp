@@ -59,7 +59,7 @@ std::string_view name(Evidence evidence) {
   return {};
 }
 
-std::string_view word(statement::Kind kind) { return info_of(kind).name; }
+std::string_view statement_keyword(statement::Kind kind) { return info_of(kind).name; }
 
 std::vector<std::string_view> kind_names() {
   std::vector<std::string_view> names;
@@ -79,8 +79,8 @@ std::size_t Profile::line_of(const std::string& key) const {
 }
 
 const Person* Contents::person(const std::string& wanted) const {
-  const auto found = person_places.find(wanted);
-  return found == person_places.end() ? nullptr : &persons[found->second];
+  const auto found = person_indexes.find(wanted);
+  return found == person_indexes.end() ? nullptr : &persons[found->second];
 }
 const Group* Contents::group(const std::string& wanted) const {
   const auto found = group_indexes.find(wanted);
@@ -114,7 +114,7 @@ std::string canonical_json(const Profile& profile) {
               {"name", profile.name},
               {"needs_fresh_list", profile.needs_fresh_list},
               {"requester", {{"evidence", name(profile.evidence)}, {"groups", profile.groups}}},
-              {"statement", word(profile.kind)}};
+              {"statement", statement_keyword(profile.kind)}};
   if (profile.client)
     out["requester"]["client"] = {{"id", profile.client->id}, {"url", profile.client->url}};
   if (profile.rules) out[profile.section] = profile.rules->to_json();
@@ -147,7 +147,7 @@ std::string canonical_people(const Contents& contents, std::size_t first_person)
     for (const ClaimRule& rule : group.claims) claims.push_back(json_of(rule));
     // Persons who are added later also join their groups later.
     const auto first = std::ranges::partition_point(group.members, [&](const std::string& name) {
-      return contents.person_places.at(name) < first_person;
+      return contents.person_indexes.at(name) < first_person;
     });
     groups.push_back({{"members", std::vector(first, group.members.end())},
                       {"name", group.name},

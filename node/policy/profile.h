@@ -180,7 +180,7 @@ struct LoginRule {
   std::string profile;
   std::set<std::string> scopes;  // beside `openid`
   bool admits_guests = false;
-  Location place;
+  Location location;
 };
 
 struct Contents {
@@ -191,15 +191,15 @@ struct Contents {
   std::vector<Profile> profiles;
   std::map<ssh::PublicKey, std::string> keys;  // to their persons
   std::map<std::string, std::string> owners;   // by requester::Names::credential
-  std::map<std::string, std::size_t> person_places, group_indexes;  // by name
-  std::map<std::string, LoginRule> login_rules;                     // by the issuer's name
+  std::map<std::string, std::size_t> person_indexes, group_indexes;  // by name
+  std::map<std::string, LoginRule> login_rules;                      // by the issuer's name
   std::vector<wire::Login> logins;
   std::vector<wire::Successor> successors;
   std::vector<wire::ProfileDigest> profile_digests;
   mutable std::optional<std::vector<wire::GroupDigest>> group_digests{
       std::in_place};  // none: outdated
   // Of all that must be unique: "group admins", "key SHA256:..."
-  std::map<std::string, Location> places;
+  std::map<std::string, Location> section_locations;
   std::vector<std::string> warnings;  // what loading found: a sentence each
   bool has_people_folder = false;
   std::string people_json;
@@ -216,7 +216,7 @@ struct Contents {
 };
 
 // `ssh-user`, `file`, ...: as a profile's `statement` names the kind.
-std::string_view word(statement::Kind kind);
+std::string_view statement_keyword(statement::Kind kind);
 // All of those words.
 std::vector<std::string_view> kind_names();
 

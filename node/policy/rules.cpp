@@ -229,11 +229,10 @@ Status check_clients(const Profile& profile, const statement::VerifiedEvidence& 
 Check check_evidence(const Case& context) {
   if (context.profile.acme) return std::nullopt;  // select() saw that it came by ACME
   // Also where a key is enough, since a token's claims may have put the requester in the group.
-  if (Status fits = check_clients(context.profile, context.facts.judgement, context.contents);
-      !fits)
+  if (Status fits = check_clients(context.profile, context.facts.evidence, context.contents); !fits)
     return breach(context, "requester", fits.error().code, fits.error().message);
   const Evidence evidence = context.profile.evidence;
-  const auto& requesters = context.facts.judgement.requesters;
+  const auto& requesters = context.facts.evidence.requesters;
   const auto any = [&](auto&& is) { return std::any_of(requesters.begin(), requesters.end(), is); };
   if (takes_key(evidence) &&
       !any([](const Requester& requester) { return requester.key.has_value(); })) {
@@ -263,7 +262,7 @@ std::vector<Charge> charges(const Case& context) {
   std::vector<Charge> out;
   const Profile& profile = context.profile;
   if (profile.per_requester) {
-    out.push_back({profile.name + "/" + context.facts.judgement.person, *profile.per_requester});
+    out.push_back({profile.name + "/" + context.facts.evidence.person, *profile.per_requester});
   }
   if (profile.per_profile) out.push_back({profile.name, *profile.per_profile});
   if (!profile.acme) return out;

@@ -131,7 +131,7 @@ struct RuleSection {
   std::string_view name;
   std::set<statement::Kind> kinds;
   Result<RulesPointer> (*read)(Section&, const Profile&);
-  settings::Words keys;  // those whose line a refusal names
+  settings::NameList keys;  // those whose line a refusal names
   bool is_optional = false;
 };
 

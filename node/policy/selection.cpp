@@ -31,10 +31,10 @@ std::vector<std::string> names_of(const Profiles& profiles) {
 Selection nobody_lets(const Facts& facts, const std::string& subject, const Profiles& candidates,
                       const Contents& contents) {
   std::string reason =
-      "no profile of this node lets " + facts.judgement.person + " ask for the " + subject;
+      "no profile of this node lets " + facts.evidence.person + " ask for the " + subject;
   for (const Profile* profile : candidates) {
     reason += "; " + profile->name + " would, if a token put them in " + either(profile->groups);
-    const std::string off = claim_that_is_off(profile->groups, facts.judgement, contents);
+    const std::string off = claim_that_is_off(profile->groups, facts.evidence, contents);
     if (!off.empty() && reason.find(off) == std::string::npos) reason += ": " + off;
   }
   return none_of(Code::requester_not_allowed, std::move(reason));
@@ -46,9 +46,9 @@ Selection select_named(const Facts& facts, const std::string& subject, const Pro
   for (const Profile* profile : profiles) {
     if (profile->name != name) continue;
     if (std::find(fitting.begin(), fitting.end(), profile) != fitting.end()) return {profile};
-    const std::string off = claim_that_is_off(profile->groups, facts.judgement, contents);
+    const std::string off = claim_that_is_off(profile->groups, facts.evidence, contents);
     return none_of(Code::requester_not_allowed,
-                   facts.judgement.person + reasons::in_no_group + "profile " + name + ": " +
+                   facts.evidence.person + reasons::in_no_group + "profile " + name + ": " +
                        listed(profile->groups) + (off.empty() ? "" : "; " + off),
                    {profile->file, profile->line_of("requester")});
   }
@@ -59,7 +59,7 @@ Selection select_named(const Facts& facts, const std::string& subject, const Pro
 Selection select_for_acme(const Facts& facts, const Profile* named, const std::string& subject,
                           const Contents& contents) {
   const std::string& name = facts.statement.profile;
-  const std::string& person = facts.judgement.person;
+  const std::string& person = facts.evidence.person;
   if (named == nullptr)
     return none_of(Code::profile_unknown,
                    "this node has no profile " + name + " for the " + subject);
@@ -100,11 +100,12 @@ bool is_for_login(const Profile& profile, const Contents& contents) {
 
 Selection select(const Contents& contents, const Facts& facts) {
   const statement::Statement& statement = facts.statement;
-  const std::string& person = facts.judgement.person;
+  const std::string& person = facts.evidence.person;
   const std::string subject =
       std::string(statement::title(statement.kind)) + " of root " + statement.root;
   const Profile* named = contents.profile(statement.root, statement.profile);
-  if (facts.way != RequestPath::direct) return select_for_acme(facts, named, subject, contents);
+  if (facts.request_path != RequestPath::direct)
+    return select_for_acme(facts, named, subject, contents);
   if (named != nullptr && named->acme) {
     return none_of(Code::requester_not_allowed,
                    "profile " + named->name + " takes only orders by ACME",
@@ -119,7 +120,7 @@ Selection select(const Contents& contents, const Facts& facts) {
       continue;
     if (profile.rules && profile.rules->is_version_2() && &profile != named) continue;
     profiles.push_back(&profile);
-    const bool fits = is_in(profile.groups, facts.judgement, contents);
+    const bool fits = is_in(profile.groups, facts.evidence, contents);
     if (fits || could_take(profile, person, contents)) candidates.push_back(&profile);
     if (fits) fitting.push_back(&profile);
   }

@@ -13,7 +13,7 @@ namespace quorate::policy {
 struct Selection {
   const Profile* profile = nullptr;
   Error error{Code::requester_not_allowed, {}};  // where there is none
-  Location place{};                              // of what settled it; line 0: no profile did
+  Location location{};                           // of what settled it; line 0: no profile did
 };
 
 // The profile that the statement names; without a name the only one of this root and kind that

@@ -32,8 +32,8 @@ Result<Section> parse_section(const SectionText& section) {
 
 Status check_not_local(std::string_view type, Section& section, const Contents& contents) {
   const std::string name = section.text(type == "successor" ? "root" : "name").value_or("");
-  const auto found = contents.places.find(std::string(type) + " " + name);
-  if (found == contents.places.end() || found->second.file == shared_file) return Done{};
+  const auto found = contents.section_locations.find(std::string(type) + " " + name);
+  if (found == contents.section_locations.end() || found->second.file == shared_file) return Done{};
   return fail(Code::configuration, found->second.text() + " keeps its own " + found->first);
 }
 

@@ -257,7 +257,7 @@ Check option_not_allowed(const Case& context, const std::string& key, const std:
 
 bool is_one_of(const std::vector<OptionRule>& rules, const ssh::Option& option,
                const Case& context) {
-  const Identity identity = identity_of(context.facts.judgement, context.contents);
+  const Identity identity = identity_of(context.facts.evidence, context.contents);
   return std::any_of(rules.begin(), rules.end(),
                      [&](const OptionRule& rule) { return rule.allows(option, identity); });
 }
@@ -329,7 +329,7 @@ bool lacks_consent(const Case& context, const std::string& account) {
   if (context.profile.kind != statement::Kind::ssh_user || !statement::is_system_account(account))
     return false;
   return std::ranges::any_of(
-      context.facts.judgement.requesters, [&](const statement::Requester& requester) {
+      context.facts.evidence.requesters, [&](const statement::Requester& requester) {
         const oidc::Issuer* issuer =
             requester.token ? context.contents.issuer(requester.token->issuer) : nullptr;
         return issuer != nullptr && !issuer->system_accounts.contains(in_lower_case(account));
@@ -338,7 +338,7 @@ bool lacks_consent(const Case& context, const std::string& account) {
 
 Check check_principals(const Case& context, const SshRules& rules,
                        const SshCertificate& certificate) {
-  const Identity identity = identity_of(context.facts.judgement, context.contents);
+  const Identity identity = identity_of(context.facts.evidence, context.contents);
   std::vector<AllowedPrincipal> allowed;
   std::string unfilled;  // what no evidence fills: the others are allowed all the same
   for (const Template& principal : rules.principals) {
@@ -393,7 +393,7 @@ Check check_key_id(const Case& context, const SshRules& rules, const SshCertific
     return breach(context, "ssh.key_id", Code::key_id_not_allowed, reason);
   };
   const Result<std::string> filled =
-      rules.key_id->fill(identity_of(context.facts.judgement, context.contents));
+      rules.key_id->fill(identity_of(context.facts.evidence, context.contents));
   if (!filled) return refuse(filled.error().message);
   if (filled->size() > ssh::key_id_limit || !is_printable(*filled)) {
     return refuse("`" + rules.key_id->text() +

@@ -143,7 +143,7 @@ std::vector<std::string> must_be_named(const Contents& contents) {
         continue;
       }
       out.push_back(either(people) + " must always name the profile for " +
-                    std::string(word(root_and_kind.second)) + " under the root " +
+                    std::string(statement_keyword(root_and_kind.second)) + " under the root " +
                     root_and_kind.first + ": --profile " + either(names));
     }
   }

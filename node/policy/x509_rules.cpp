@@ -50,7 +50,7 @@ bool is_value(std::string_view text) {
 
 struct NameForm {
   bool (*fits)(std::string_view text);
-  std::string_view words;
+  std::string_view description;
 };
 constexpr NameForm host_form{is_host_entry,
                              "hosts in lower case and punycode, as in db.corp.example, "
@@ -95,8 +95,8 @@ Result<Template> parse_name_rule(Section& section, std::string_view key, const I
   QUORATE_TRY(Template rule, parse_x509_template(section, key, item));
   if (form.fits(filled_plainly(rule)) && (key != "uri" || has_fixed_authority(item.text)))
     return rule;
-  return section.expected(key, item,
-                          std::string(form.words) + ", not `" + utf8::printable(item.text) + "`");
+  return section.expected(
+      key, item, std::string(form.description) + ", not `" + utf8::printable(item.text) + "`");
 }
 
 Result<std::vector<Template>> read_subject(Section& section) {
@@ -131,7 +131,7 @@ Result<std::vector<std::string>> read_common_names(Section& section) {
     if (!is_value(item.text) || item.text.find_first_of("{}") != std::string::npos)
       return section.expected(
           "common_names", item,
-          "patterns without placeholders, of " + std::string(attribute_form.words));
+          "patterns without placeholders, of " + std::string(attribute_form.description));
     patterns.push_back(item.text);
   }
   return patterns;
@@ -271,7 +271,7 @@ std::string_view overreach(const X509Rules& rules, const std::string& key, const
 
 Filled fill_in(const Case& context, const X509Rules& rules, const std::string& key,
                const std::vector<Template>& entries) {
-  const Identity identity = identity_of(context.facts.judgement, context.contents);
+  const Identity identity = identity_of(context.facts.evidence, context.contents);
   Filled out{key};
   for (const Template& rule : entries) {
     const Result<std::string> text = rule.fill(identity);
@@ -504,7 +504,7 @@ std::optional<std::string> X509Rules::warning(const Profile& profile) const {
            "a client by its common name";
   }
   // Without batches a list has room for some 4,500, and SSH's certificates need it, too.
-  constexpr std::uint64_t most_revocable = 2000;
+  constexpr std::uint64_t max_revocable = 2000;
   const std::optional<std::uint64_t> limited = max_concurrent(profile, *this);
   if (!limited && profile.kind == statement::Kind::x509) {
     return "profile " + profile.name +
@@ -512,7 +512,7 @@ std::optional<std::string> X509Rules::warning(const Profile& profile) const {
            "than can be revoked, and can fill this node's disk";
   }
   const std::uint64_t max_count = limited.value_or(0);
-  if (max_count <= most_revocable) return std::nullopt;
+  if (max_count <= max_revocable) return std::nullopt;
   return "profile " + profile.name + " lets one requester have " + std::to_string(max_count) +
          " certificates at once, and more than 2,000 may not fit the revocation list: "
          "lower per_requester or max_validity";
@@ -578,7 +578,7 @@ Check X509Rules::check_before_limits(const Case& context) const {
   const statement::Statement& statement = context.facts.statement;
   const std::uint64_t end = validity_of(statement)->valid_before;
   if (Check violation = check_max_validity(context, end, max_validity_s)) return violation;
-  if (context.facts.way != RequestPath::order) {
+  if (context.facts.request_path != RequestPath::order) {
     if (Check violation = check_subject_key(context, holder_of(statement)->key, subject_keys))
       return violation;
   }

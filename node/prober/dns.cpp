@@ -177,18 +177,18 @@ Bytes packet_of(const prober::Query& query, std::uint16_t id, std::uint16_t flag
 
 std::optional<prober::Answer> answer_in(ns_msg& reply, const prober::Query& query) {
   ns_rr record{};
-  const auto is_as_asked = [&](ns_sect section, int index) {
+  const auto matches_query = [&](ns_sect section, int index) {
     return ns_parserr(&reply, section, index, &record) == 0 && record.rr_class == ns_c_in &&
            record.type == static_cast<std::uint16_t>(query.type) &&
            in_lower_case(record.name) == query.name;
   };
   if (ns_msg_getflag(reply, ns_f_qr) == 0 || ns_msg_getflag(reply, ns_f_opcode) != ns_o_query ||
       ns_msg_getflag(reply, ns_f_tc) != 0 || ns_msg_count(reply, ns_s_qd) != 1 ||
-      !is_as_asked(ns_s_qd, 0))
+      !matches_query(ns_s_qd, 0))
     return std::nullopt;
   std::vector<ByteView> records;
   for (int index = 0; index < ns_msg_count(reply, ns_s_an); ++index) {
-    if (!is_as_asked(ns_s_an, index)) return std::nullopt;
+    if (!matches_query(ns_s_an, index)) return std::nullopt;
     records.emplace_back(record.rdata, record.rdlength);
   }
   // An empty answer without its zone's SOA may be a referral, and is left to libunbound.

@@ -65,10 +65,10 @@ int is_given_up(void* argument, curl_off_t, curl_off_t, curl_off_t, curl_off_t) 
 
 prober::Failure failure_of(CURLcode code, CURL* curl) {
   long sent = 0;
-  const bool has_asked =
+  const bool has_sent_request =
       curl_easy_getinfo(curl, CURLINFO_REQUEST_SIZE, &sent) == CURLE_OK && sent > 0;
   if (code == CURLE_OPERATION_TIMEDOUT || code == CURLE_ABORTED_BY_CALLBACK)
-    return has_asked ? prober::Failure::timeout : prober::Failure::not_connected;
+    return has_sent_request ? prober::Failure::timeout : prober::Failure::not_connected;
   if (code == CURLE_COULDNT_CONNECT) return prober::Failure::not_connected;
   if (code == CURLE_SSL_CONNECT_ERROR || code == CURLE_PEER_FAILED_VERIFICATION)
     return prober::Failure::tls;

@@ -274,7 +274,7 @@ class Mover {
   }
 
   // What an error adds.
-  std::string way_on() const {
+  std::string recovery_hint() const {
     switch (copy_state_) {
       case CopyState::live: return "The node has not moved, and can still run on node.db";
       case CopyState::barred:
@@ -453,7 +453,8 @@ Result<Moved> move_to(std::unique_ptr<Database> database, const MovePlan& plan, 
   Result<Moved> moved = mover.run();
   if (moved) return moved;
   const std::string& reason = moved.error().message;
-  return fail(moved.error().code, reason + (reason.ends_with('?') ? " " : ". ") + mover.way_on());
+  return fail(moved.error().code,
+              reason + (reason.ends_with('?') ? " " : ". ") + mover.recovery_hint());
 }
 
 namespace fs = std::filesystem;

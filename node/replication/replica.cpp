@@ -20,12 +20,13 @@ Stale& Stale::operator|=(const Stale& other) {
 Result<std::unique_ptr<Replica>> Replica::open(sql::Database& database, ledger::Ledger& ledger,
                                                Entropy& entropy, Own own) {
   QUORATE_TRY(ProofFile file, ProofFile::open(database.files(), own, ledger.origin(), entropy));
-  auto turns = std::make_unique<LockedTransactions>(database, ledger, entropy, std::move(own),
-                                                    std::move(file));
-  return std::unique_ptr<Replica>(new Replica(std::move(turns)));
+  auto transactions = std::make_unique<LockedTransactions>(database, ledger, entropy,
+                                                           std::move(own), std::move(file));
+  return std::unique_ptr<Replica>(new Replica(std::move(transactions)));
 }
 
-Replica::Replica(std::unique_ptr<LockedTransactions> turns) : transactions_(std::move(turns)) {}
+Replica::Replica(std::unique_ptr<LockedTransactions> transactions)
+    : transactions_(std::move(transactions)) {}
 
 Replica::~Replica() = default;
 

@@ -120,7 +120,7 @@ class Replica {
 
  private:
   class LockedTransactions;
-  explicit Replica(std::unique_ptr<LockedTransactions> turns);
+  explicit Replica(std::unique_ptr<LockedTransactions> transactions);
   std::unique_ptr<LockedTransactions> transactions_;
 };
 

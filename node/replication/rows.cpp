@@ -104,7 +104,7 @@ Result<Head> head_in(const Query& query) {
   head.origin = columns.text();
   columns.fill(head.copy);
   head.is_enabled = columns.integer() == 1;
-  head.turn = columns.count();
+  head.commit_number = columns.count();
   columns.fill(head.settings);
   head.round.number = columns.count();
   columns.fill(head.round.id);

@@ -48,8 +48,8 @@ struct Head {
   std::string origin;
   Id copy{};
   bool is_enabled = false;
-  std::uint64_t turn = 0;     // counts commits
-  encoding::Hash settings{};  // zeros: none were ever set
+  std::uint64_t commit_number = 0;  // counts commits
+  encoding::Hash settings{};        // zeros: none were ever set
   Round round;
   Bytes run;  // of the server, for which the round was begun
 };

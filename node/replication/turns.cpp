@@ -152,11 +152,11 @@ bool Replica::LockedTransactions::may_set_settings() const {
   if (has_seen_settings_in_force_) return false;
   // What has kept this replica from the lock may have silenced the others, too. Whoever is let in
   // first afterwards must not take the node over with the wrong policy.
-  const bool can_tell_silence = is_long_ago(let_in_ms_, locked_.time_ms);
+  const bool can_detect_silence = is_long_ago(let_in_ms_, locked_.time_ms);
   return std::ranges::none_of(view_.rows, [&](const Row& row) {
     if (row.id == file_.proof().id || row.last_seen_ms == 0) return false;
     return row.settings == view_.head.settings &&
-           !(can_tell_silence && is_long_ago(row.last_seen_ms, locked_.time_ms));
+           !(can_detect_silence && is_long_ago(row.last_seen_ms, locked_.time_ms));
   });
 }
 
@@ -253,7 +253,7 @@ State Replica::LockedTransactions::own_state() const {
 // proof, and says what is due.
 
 Replica::LockedTransactions::Position Replica::LockedTransactions::position() const {
-  return {locked_.connection, locked_.run, view_.head.round, view_.head.turn};
+  return {locked_.connection, locked_.run, view_.head.round, view_.head.commit_number};
 }
 
 Status Replica::LockedTransactions::prove() {
@@ -262,7 +262,7 @@ Status Replica::LockedTransactions::prove() {
   is_proved_ = false;
   stale_.ledger = true;
   if (!left_ || left_->connection != locked_.connection || left_->run != locked_.run ||
-      left_->turn > view_.head.turn) {
+      left_->commit_number > view_.head.commit_number) {
     // It may be another database, and the caller may have read from it outside of a turn.
     stale_ = Stale::all();
     must_confirm_ = true;
@@ -371,7 +371,8 @@ void Replica::LockedTransactions::settle_round(Proof& next, Due& due) {
   const bool is_new_run = head.round.number == 0 || head.run != locked_.run;
   const bool is_outdated = head.round != next.round && head.round.number <= next.round.number;
   // A snapshot of the server's whole machine brings its run back, too.
-  const bool has_gone_back = left_ && left_->round == head.round && left_->turn > head.turn;
+  const bool has_gone_back =
+      left_ && left_->round == head.round && left_->commit_number > head.commit_number;
   if (is_new_run || is_outdated || has_gone_back) {
     head.round = {std::max(head.round.number, next.round.number) + 1, draw_id(entropy_)};
     head.run = locked_.run;
@@ -512,7 +513,7 @@ Status Replica::LockedTransactions::complete_transaction() {
 
 Status Replica::LockedTransactions::after_commit() {
   Proof next = file_.proof();
-  left_->turn = ++view_.head.turn;
+  left_->commit_number = ++view_.head.commit_number;
   is_row_unwritten_ = false;
   if (pending_.change) view_.change = *pending_.change;
   if (pending_.settings) view_.head.settings = view_.find(next.id)->settings = *pending_.settings;

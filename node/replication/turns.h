@@ -44,7 +44,7 @@ class Replica::LockedTransactions final : private sql::CommitWatch {
     std::uint64_t connection;
     Bytes run;
     Round round;
-    std::uint64_t turn;
+    std::uint64_t commit_number;
 
     friend bool operator==(const Position&, const Position&) = default;
   };

@@ -31,11 +31,11 @@ Status check_no_split(Rows& rows) {
                      " were published; the operator decides with `quorate-node bundle free`");
 }
 
-Status check_access(TrustStore& held_trust, Rows& rows, const Statement& statement) {
+Status check_access(TrustStore& trust_store, Rows& rows, const Statement& statement) {
   QUORATE_TRY(const statement::AccessPayload payload,
               statement::parse_access(std::get<statement::Access>(statement.body).payload));
   QUORATE_CHECK(check_no_split(rows));
-  QUORATE_TRY(const std::optional<NewestList> stored_list, held_trust.counting_list());
+  QUORATE_TRY(const std::optional<NewestList> stored_list, trust_store.counting_list());
   if (stored_list) {
     const bool is_newest = payload.rev_number == stored_list->number;
     // Written before its requester could know of the newest, by which he is judged here all the

@@ -72,8 +72,8 @@ Result<TrustStore::StoredDocument> stored_lists(Rows rows, const ListIndex& inde
     candidates = binding_older(lists, now_s);
   }
   TrustStore::StoredDocument holding{lists.number(), candidates.size()};
-  if (wanted.place >= candidates.size()) return holding;
-  QUORATE_TRY(ListRow row, rows.list(root_id, candidates[wanted.place]->document));
+  if (wanted.document_index >= candidates.size()) return holding;
+  QUORATE_TRY(ListRow row, rows.list(root_id, candidates[wanted.document_index]->document));
   holding.envelope = envelope_of(std::move(row));
   return holding;
 }
@@ -86,7 +86,8 @@ Result<TrustStore::StoredDocument> stored_bundles(Rows rows, const TrustStore::W
   QUORATE_TRY(std::optional<BundleRow> other, rows.split_bundle(version));
   TrustStore::StoredDocument holding{newest->version};
   for (std::optional<BundleRow>* row : {&first, &other}) {
-    if (*row && holding.count++ == wanted.place) holding.envelope = envelope_of(std::move(**row));
+    if (*row && holding.count++ == wanted.document_index)
+      holding.envelope = envelope_of(std::move(**row));
   }
   return holding;
 }
@@ -336,7 +337,7 @@ Status TrustStore::check_revoked(const Statement& statement,
   return Done{};
 }
 
-Result<TrustStore::StoredDocument> TrustStore::held(const Wanted& wanted) {
+Result<TrustStore::StoredDocument> TrustStore::find_document(const Wanted& wanted) {
   if (wanted.type == statement::bundle_type) {
     if (!wanted.root.empty())
       return fail(Code::malformed, "a request for a bundle must not name a root");
@@ -357,7 +358,7 @@ Result<TrustStore::StoredDocument> TrustStore::held(const Wanted& wanted) {
   QUORATE_CHECK(summary());
   if (!is_batch) return stored_lists(Rows(*database_), *index_, now_s_, id, wanted);
   if (!index_->batches().contains(id)) return StoredDocument{};
-  if (wanted.place > 0) return StoredDocument{1, 1};
+  if (wanted.document_index > 0) return StoredDocument{1, 1};
   QUORATE_TRY(std::optional<Bytes> batch, Rows(*database_).batch(id));
   return StoredDocument{1, 1, Envelope{wanted.type, std::move(batch).value_or(Bytes()), {}}};
 }

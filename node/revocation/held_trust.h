@@ -234,7 +234,7 @@ class TrustStore {
     std::string type;
     Bytes root;
     std::uint64_t number;
-    std::uint32_t place = 0;
+    std::uint32_t document_index = 0;
   };
   struct StoredDocument {
     std::uint64_t newest = 0;  // 0: none
@@ -242,7 +242,7 @@ class TrustStore {
     std::optional<Envelope> envelope{};
   };
   // `unknown_kind`, `malformed`, `io`.
-  Result<StoredDocument> held(const Wanted& wanted);
+  Result<StoredDocument> find_document(const Wanted& wanted);
   // For a hand-over: the bundles, and then each list that binds, after its batches.
   Result<std::vector<Envelope>> all_that_binds();
 

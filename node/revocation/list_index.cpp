@@ -162,7 +162,7 @@ bool OfferedBatches::is_awaited(const statement::Hash& hash) const {
 }
 
 void OfferedBatches::put(const ByteArray<32>& client, const statement::Hash& hash, Bytes batch) {
-  constexpr std::size_t most_of_all_clients = 8 * statement::max_offered_batches;
+  constexpr std::size_t max_total_offers = 8 * statement::max_offered_batches;
   erase(hash);
   offers_.push_back({client, hash, std::move(batch)});
   const auto keep_at_most = [&](std::size_t max_count, const auto& counts) {
@@ -172,7 +172,7 @@ void OfferedBatches::put(const ByteArray<32>& client, const statement::Hash& has
   keep_at_most(statement::max_offered_batches, [&](const Offer& offer) {
     return offer.client == client && !is_awaited(offer.hash);
   });
-  keep_at_most(most_of_all_clients, [&](const Offer& offer) { return !is_awaited(offer.hash); });
+  keep_at_most(max_total_offers, [&](const Offer& offer) { return !is_awaited(offer.hash); });
 }
 
 const Bytes* OfferedBatches::find(const statement::Hash& hash) const {

@@ -36,14 +36,14 @@ bool is_worth_keeping(const RootLists& stored, const RevocationContents& list,
 }
 
 Status check_capacity_for(const RootLists& stored, const RevocationContents& list) {
-  constexpr std::size_t most_kept = 256 + ended_lists_retained;
+  constexpr std::size_t max_kept = 256 + ended_lists_retained;
   if (list.number == stored.number() && stored.newest.size() >= lists_of_one_number_limit)
     return fail(Code::list_full, "number: this node already holds " +
                                      std::to_string(lists_of_one_number_limit) +
                                      " revocation lists of number " + std::to_string(list.number) +
                                      ", which is the limit; `quorate revoke --renew` merges them");
-  if (list.number < stored.number() && stored.kept.size() >= most_kept)
-    return fail(Code::list_full, "number: this node already keeps " + std::to_string(most_kept) +
+  if (list.number < stored.number() && stored.kept.size() >= max_kept)
+    return fail(Code::list_full, "number: this node already keeps " + std::to_string(max_kept) +
                                      " older revocation lists with entries that newer ones lack, "
                                      "which is the limit; `quorate revoke --renew` merges them");
   return Done{};

@@ -40,10 +40,10 @@ Status AcmeDriver::start(const config::NodeConfig& config, Core& core, server::W
   is_replica_ = config.database.has_value();
   if (!config.validation) return Done{};
   const auto on_response = [this](std::uint64_t ticket, Result<Bytes> answer) {
-    worker_->post([this, ticket, told = std::move(answer)] {
+    worker_->post([this, ticket, probe_answer = std::move(answer)] {
       const Now now = read_clocks();
-      if (!told) reached_ms_.reset();
-      core_->probed(ticket, told, now);
+      if (!probe_answer) reached_ms_.reset();
+      core_->probed(ticket, probe_answer, now);
       act(now);
     });
   };
@@ -210,7 +210,7 @@ bool Prober::goes_on(const Shared& exchange, const boost::system::error_code& fa
 }
 
 void Prober::finish(std::uint64_t ticket, Result<Bytes> answer) {
-  if (close(ticket)) tell_(ticket, std::move(answer));
+  if (close(ticket)) on_response_(ticket, std::move(answer));
 }
 
 bool Prober::close(std::uint64_t ticket) {

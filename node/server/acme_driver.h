@@ -54,7 +54,7 @@ class Prober {
   using Shared = std::shared_ptr<Exchange>;
 
   Prober(boost::asio::io_context& io, std::string path, ProbeCallback on_response)
-      : io_(io), path_(std::move(path)), tell_(std::move(on_response)) {}
+      : io_(io), path_(std::move(path)), on_response_(std::move(on_response)) {}
   void connect(const Shared& exchange);
   void write(const Shared& exchange);
   void read_length(const Shared& exchange);
@@ -65,7 +65,7 @@ class Prober {
 
   boost::asio::io_context& io_;
   const std::string path_;
-  const ProbeCallback tell_;
+  const ProbeCallback on_response_;
   std::map<std::uint64_t, Shared> open_;  // by ticket; on the thread of `io`
 };
 

@@ -20,7 +20,7 @@ struct Handshakes::Waiting {
   Address address;
   Network network;
   bool has_sent = false;
-  std::list<std::shared_ptr<Waiting>>::iterator place{};
+  std::list<std::shared_ptr<Waiting>>::iterator queue_position{};
 };
 
 Handshakes::Handshakes(boost::asio::io_context& io, io::TlsContext context, HandshakeLimits limits,
@@ -36,14 +36,14 @@ void Handshakes::add(boost::asio::ip::tcp::socket socket, const Address& from) {
   const Network network = network_of(from);
   Lane& lane = known_networks_.contains(network) ? known() : others();
   if (lane.waiting.size() >= limits_.waiting) {
-    const std::size_t max_count = lane.waiting_counts.most();
+    const std::size_t max_count = lane.waiting_counts.largest_count();
     remove(lane, **std::ranges::find_if(lane.waiting, [&](const auto& entry) {
              return lane.waiting_counts.of(entry->network) == max_count;
            }));
   }
   const auto added = std::make_shared<Waiting>(Waiting{
       std::move(socket), boost::asio::steady_timer(io_, deadlines_.handshake), from, network});
-  added->place = lane.waiting.insert(lane.waiting.end(), added);
+  added->queue_position = lane.waiting.insert(lane.waiting.end(), added);
   lane.waiting_counts.add(network);
   // The lane is its only owner, so where it is still there, this object is too.
   const std::weak_ptr<Waiting> weak = added;
@@ -61,7 +61,7 @@ void Handshakes::add(boost::asio::ip::tcp::socket socket, const Address& from) {
 
 void Handshakes::remove(Lane& lane, Waiting& waiting) {
   lane.waiting_counts.remove(waiting.network);
-  lane.waiting.erase(waiting.place);
+  lane.waiting.erase(waiting.queue_position);
 }
 
 void Handshakes::know(const Address& address) {
@@ -175,7 +175,7 @@ void Guests::add(const std::shared_ptr<Connection>& connection) {
   guests_.push_back(
       std::make_shared<Guest>(Guest{connection, network, boost::asio::steady_timer(io_)}));
   counts_.add(network);
-  close_at(guests_.back(), Clock::now() + limits_.life);
+  close_at(guests_.back(), Clock::now() + limits_.lifetime);
 }
 
 void Guests::remove(const std::shared_ptr<Connection>& connection) {
@@ -223,18 +223,19 @@ void Guests::free_capacity_for(const ed25519::Point& key, const Network& network
 
 // The list is the guest's only owner, so where it is still there, this object is too.
 void Guests::close_at(const std::shared_ptr<Guest>& guest, Clock::time_point end) {
-  guest->life.expires_at(end);
-  guest->life.async_wait([this, weak = std::weak_ptr(guest)](const boost::system::error_code&) {
-    const auto due = weak.lock();
-    if (!due) return;
-    const ed25519::Point& key = due->connection->client();
-    if (has_pass(key)) {
-      close_at(due, passes_.at(key));
-    } else {
-      due->connection->close(
-          {Code::timed_out, "this guest's connection has reached its time limit"});
-    }
-  });
+  guest->lifetime_timer.expires_at(end);
+  guest->lifetime_timer.async_wait(
+      [this, weak = std::weak_ptr(guest)](const boost::system::error_code&) {
+        const auto due = weak.lock();
+        if (!due) return;
+        const ed25519::Point& key = due->connection->client();
+        if (has_pass(key)) {
+          close_at(due, passes_.at(key));
+        } else {
+          due->connection->close(
+              {Code::timed_out, "this guest's connection has reached its time limit"});
+        }
+      });
 }
 
 }  // namespace quorate::server

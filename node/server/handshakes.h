@@ -58,7 +58,7 @@ class NetworkCounts {
     const auto found = counts_.find(network);
     return found == counts_.end() ? 0 : found->second;
   }
-  std::size_t most() const {
+  std::size_t largest_count() const {
     std::size_t found = 0;
     for (const auto& [network, count] : counts_) found = std::max(found, count);
     return found;
@@ -155,7 +155,7 @@ struct GuestLimits {
   std::size_t calls_in_flight = 2;
   std::size_t frame = std::size_t{64} * 1024;  // room for a request with a large ID token
   std::size_t passes = 1'024;                  // beyond, the one that ends first is forgotten
-  std::chrono::milliseconds life = std::chrono::seconds(30);  // or until its key's pass ends
+  std::chrono::milliseconds lifetime = std::chrono::seconds(30);  // or until its key's pass ends
 };
 
 class Connection;
@@ -178,7 +178,7 @@ class Guests {
   struct Guest {
     std::shared_ptr<Connection> connection;
     Network network;
-    boost::asio::steady_timer life;
+    boost::asio::steady_timer lifetime_timer;
   };
 
   bool has_pass(const ed25519::Point& key) const;

@@ -21,7 +21,7 @@ void HealthWatch::keep_looking(server::Worker& worker, Core& core, sql::Database
     if (!cancelled) keep_looking(worker, core, database, afterwards);
   };
   worker.post_chore([this, &core, &database, afterwards, again] {
-    afterwards(look(core, database, read_clocks()));
+    afterwards(poll_faults(core, database, read_clocks()));
     boost::asio::post(io_, [this, again] {
       timer_.expires_after(std::chrono::seconds(1));
       timer_.async_wait(again);
@@ -58,7 +58,7 @@ void HealthWatch::add_warnings(wire::Health& own) const {
   }
 }
 
-bool HealthWatch::look(Core& core, sql::Database& database, const Now& now) {
+bool HealthWatch::poll_faults(Core& core, sql::Database& database, const Now& now) {
   database.inspect_disk();
   wire::Health own = core.report_health(now);
   readiness_.note(own.faults, std::chrono::steady_clock::now());
@@ -69,7 +69,7 @@ bool HealthWatch::look(Core& core, sql::Database& database, const Now& now) {
   const FaultLog::FaultChanges changes = log_.update(status::faults_of(own, now.wall_ms / 1000));
   for (const wire::HealthFault& fault : changes.begun) {
     spdlog::log(fault.refuses ? spdlog::level::err : spdlog::level::warn, "{}: {}",
-                fault.code.text(), printable(fault.words));
+                fault.code.text(), printable(fault.message));
   }
   for (const std::string& line : changes.over) spdlog::info("{}", line);
   return serves;
@@ -101,7 +101,7 @@ struct FallbackService::PendingDescribe {
 FallbackService::FallbackService(boost::asio::io_context& io, Service& behind, PollKeys poll)
     : io_(io),
       behind_(behind),
-      look_(std::move(poll)),
+      poll_keys_(std::move(poll)),
       alive_(std::make_shared<FallbackService*>(this)) {}
 
 void FallbackService::call(const Caller& caller, wire::v1::Ask call, Reply reply) {
@@ -137,12 +137,12 @@ void FallbackService::wait(const std::shared_ptr<PendingDescribe>& incoming) {
   incoming->timer.async_wait([incoming, weak = std::weak_ptr<FallbackService*>(alive_)](
                                  const boost::system::error_code& cancelled) {
     const auto self = weak.lock();
-    if (!cancelled && self && incoming->reply) (*self)->look(incoming);
+    if (!cancelled && self && incoming->reply) (*self)->poll_and_reply(incoming);
   });
 }
 
-void FallbackService::look(const std::shared_ptr<PendingDescribe>& incoming) {
-  Keys keys = look_();
+void FallbackService::poll_and_reply(const std::shared_ptr<PendingDescribe>& incoming) {
+  Keys keys = poll_keys_();
   if (keys.are_well || !last_) {
     wait(incoming);
     return;

@@ -49,7 +49,7 @@ class HealthWatch {
 
  private:
   // Whether the core serves.
-  bool look(Core& core, sql::Database& database, const Now& now);
+  bool poll_faults(Core& core, sql::Database& database, const Now& now);
 
   boost::asio::io_context& io_;
   const server::Notifier& notifier_;
@@ -101,11 +101,11 @@ class FallbackService final : public Service {
  private:
   struct PendingDescribe;
   void wait(const std::shared_ptr<PendingDescribe>& incoming);
-  void look(const std::shared_ptr<PendingDescribe>& incoming);
+  void poll_and_reply(const std::shared_ptr<PendingDescribe>& incoming);
 
   boost::asio::io_context& io_;
   Service& behind_;
-  PollKeys look_;
+  PollKeys poll_keys_;
   std::optional<wire::v1::Answer> last_;
   std::shared_ptr<FallbackService*> alive_;  // callbacks may come after its end
 };

@@ -38,7 +38,7 @@ Status make_directory(const fs::path& directory) {
   return Done{};
 }
 
-struct Made {
+struct CreatedCustody {
   CustodySettings settings;
   std::string note;
   std::string mode = {};
@@ -69,10 +69,10 @@ Result<custody::pkcs11::Params> params_of(const InitOptions& options) {
   return params;
 }
 
-Result<Made> make_token(const InitOptions& options, store::Store& store, Entropy& entropy,
-                        std::optional<SealKey>& seal_key) {
+Result<CreatedCustody> make_token(const InitOptions& options, store::Store& store, Entropy& entropy,
+                                  std::optional<SealKey>& seal_key) {
   QUORATE_TRY(const custody::pkcs11::Params params, params_of(options));
-  Made created{{CustodySettings::Kind::pkcs11, options.uri, options.pin_file}, {}};
+  CreatedCustody created{{CustodySettings::Kind::pkcs11, options.uri, options.pin_file}, {}};
   if (options.uri.empty()) {
     QUORATE_TRY(const auto token,
                 custody::pkcs11::make_softhsm_token(options.directory, options.name, entropy));
@@ -91,7 +91,7 @@ Result<Made> make_token(const InitOptions& options, store::Store& store, Entropy
   }
   QUORATE_TRY(const auto keys, custody::pkcs11::init_token_keys(uri, pin, entropy, {}, params));
   seal_key = SealKey{uri, pin, keys.sealing};
-  created.mode = name(custody::pkcs11::mode_of(keys.sealing.way));
+  created.mode = name(custody::pkcs11::mode_of(keys.sealing.wrap_variant));
   created.passed_over = keys.passed_over;
   QUORATE_CHECK(custody::pkcs11::sync_token(
       options.uri.empty() ? std::optional(options.directory / "token") : std::nullopt));
@@ -101,9 +101,9 @@ Result<Made> make_token(const InitOptions& options, store::Store& store, Entropy
   return created;
 }
 
-Result<Made> make_passphrase(const InitOptions& options, Entropy& entropy) {
-  Made created{{CustodySettings::Kind::file, {}, options.pin_file},
-               "file custody is a passphrase, not an HSM"};
+Result<CreatedCustody> make_passphrase(const InitOptions& options, Entropy& entropy) {
+  CreatedCustody created{{CustodySettings::Kind::file, {}, options.pin_file},
+                         "file custody is a passphrase, not an HSM"};
   custody::file::Argon2Cost cost;
   if (options.pin_file.empty()) {
     // Nobody can guess 192 random bits, so making each guess slow would only slow the node's start.
@@ -158,9 +158,9 @@ Result<Initialized> init_in(const InitOptions& options, std::optional<SealKey>& 
   QUORATE_CHECK(files_with(options, {}));  // the names are judged before anything is made
   QUORATE_TRY(const std::unique_ptr<store::Store> store,
               store::Store::open(options.directory / "node.db"));
-  QUORATE_TRY(const Made created, options.custody == "pkcs11"
-                                      ? make_token(options, *store, entropy, seal_key)
-                                      : make_passphrase(options, entropy));
+  QUORATE_TRY(const CreatedCustody created, options.custody == "pkcs11"
+                                                ? make_token(options, *store, entropy, seal_key)
+                                                : make_passphrase(options, entropy));
   QUORATE_TRY(const std::unique_ptr<custody::Backend> backend,
               open_backend(options.directory, created.settings, *store, {}));
   custody::Custody custody(*backend, entropy);

@@ -28,7 +28,7 @@ inline std::optional<std::string> format_refused_token(const Answer& answer) {
 // Says a thing when it changes, and not every second.
 class Complaint {
  public:
-  void say(const std::string& message) {
+  void warn_if_changed(const std::string& message) {
     if (message == last_) return;
     last_ = message;
     spdlog::warn("{}; waiting", utf8::printable(message));

@@ -61,15 +61,15 @@ void MaintenanceDriver::tick() {
 }
 
 // Where it fails, the database raises an alarm, and refuses whoever needs it next.
-void MaintenanceDriver::empty_log(int least_pages) {
+void MaintenanceDriver::empty_log(int min_pages) {
   const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
-  (void)database_->empty_log(least_pages);
+  (void)database_->empty_log(min_pages);
   const std::int64_t took_us = read_clock_us(CLOCK_MONOTONIC) - began_us;
   // With a backlog most of those pages are maintenance's, so their time counts as its own.
   if (is_more_due_ && rests_until_us_ > began_us) rests_until_us_ += 3 * took_us;
 }
 
-void MaintenanceDriver::work(std::size_t most_slices) {
+void MaintenanceDriver::work(std::size_t max_slices) {
   const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
   if (began_us < rests_until_us_) return;
   // Slow asks must not put it off for long either.
@@ -79,7 +79,7 @@ void MaintenanceDriver::work(std::size_t most_slices) {
   calls_since_slice_ = 0;
   do {
     is_more_due_ = core_->maintain(read_clocks());
-  } while (is_more_due_ && --most_slices > 0);
+  } while (is_more_due_ && --max_slices > 0);
   const std::int64_t ended_us = read_clock_us(CLOCK_MONOTONIC);
   const bool do_asks_come = began_us - served_at_us_ < maintenance_tick_us;
   rests_until_us_ = ended_us + (do_asks_come ? 2 * (ended_us - began_us) : 0);

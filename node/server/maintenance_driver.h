@@ -31,8 +31,8 @@ class MaintenanceDriver {
 
  private:
   void tick();
-  void empty_log(int least_pages);
-  void work(std::size_t most_slices);
+  void empty_log(int min_pages);
+  void work(std::size_t max_slices);
 
   boost::asio::io_context& io_;
   boost::asio::steady_timer timer_;

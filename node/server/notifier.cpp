@@ -34,14 +34,14 @@ Notifier::~Notifier() {
 
 void Notifier::use(std::vector<std::string> arguments) {
   const std::lock_guard lock(mutex_);
-  words_ = std::move(arguments);
+  command_line_ = std::move(arguments);
   failure_.clear();
-  if (words_.empty()) queue_.clear();
+  if (command_line_.empty()) queue_.clear();
 }
 
 void Notifier::send(Notification event) {
   std::unique_lock lock(mutex_);
-  if (words_.empty()) return;
+  if (command_line_.empty()) return;
   if (queue_.size() >= limits_.queue) {
     const NotifyOutcome dropped{"was not run, because too many notifications wait"};
     failure_ = dropped.failure;
@@ -72,7 +72,7 @@ void Notifier::run() {
     paid_until = std::max(paid_until, Clock::now()) + limits_.pause;
     const Notification event = std::move(queue_.front());
     queue_.pop_front();
-    NotifyProgram program{words_, directory_, variables_of(event), json_of(event),
+    NotifyProgram program{command_line_, directory_, variables_of(event), json_of(event),
                           limits_.time_limit};
     lock.unlock();
     const NotifyOutcome outcome = run_program(std::move(program), is_stopping_);
@@ -131,7 +131,7 @@ int spawn(NotifyProgram& program, const OpenFile& input, const OpenFile& output,
   spawning.start_own_session();
   program.variables.emplace_back("PATH=/usr/local/bin:/usr/bin:/bin");
   program.variables.emplace_back("LANG=C.UTF-8");
-  return spawning.run(program.words, program.variables, child);
+  return spawning.run(program.command_line, program.variables, child);
 }
 
 // The rest is read too, and dropped, so that a program that prints much does not block.

@@ -59,7 +59,8 @@ std::vector<std::string> variables_of(const Notification& event);
 // session of its own, the usual signals, and nothing of the node's environment or descriptors.
 
 struct NotifyProgram {
-  std::vector<std::string> words;  // a first word without a slash is looked for in the node's PATH
+  std::vector<std::string>
+      command_line;  // a first word without a slash is looked for in the node's PATH
   std::filesystem::path directory;
   std::vector<std::string> variables;  // beside PATH and LANG
   std::string input;
@@ -109,7 +110,7 @@ class Notifier {
   std::atomic<bool> is_stopping_ = false;
   mutable std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;
-  std::vector<std::string> words_;
+  std::vector<std::string> command_line_;
   std::deque<Notification> queue_;
   std::string failure_;
   std::thread thread_;  // from the first event on

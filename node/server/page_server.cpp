@@ -25,7 +25,7 @@ PageServer::PageServer(boost::asio::io_context& io, quorate::settings::Web setti
 
 void PageServer::open(io::Endpoint::PollOverview poll, ReadyRoute::ReadinessCheck obstacle,
                       StartupWait startup_wait, GiveUp give_up) {
-  look_ = std::move(poll);
+  poll_overview_ = std::move(poll);
   obstacle_ = std::move(obstacle);
   startup_wait_ = std::move(startup_wait);
   give_up_ = std::move(give_up);
@@ -75,7 +75,7 @@ Status PageServer::listen(const net::Endpoint& endpoint) {
 }
 
 void PageServer::serve() {
-  endpoint_ = std::make_unique<io::Endpoint>(look_, audience_at(listen_endpoint_));
+  endpoint_ = std::make_unique<io::Endpoint>(poll_overview_, audience_at(listen_endpoint_));
   route_->start(*endpoint_, obstacle_);
   const auto warning = listen_endpoint_.loopback_warning();
   if (warning && settings_.is_public) spdlog::warn("status page: {}", *warning);

@@ -93,7 +93,7 @@ class PageServer {
 
   boost::asio::io_context& io_;
   quorate::settings::Web settings_;
-  io::Endpoint::PollOverview look_;
+  io::Endpoint::PollOverview poll_overview_;
   ReadyRoute::ReadinessCheck obstacle_;
   StartupWait startup_wait_{std::nullopt};
   GiveUp give_up_;

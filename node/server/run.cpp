@@ -129,7 +129,7 @@ Status RunningNode::await_database(const std::function<Status()>& attempt) {
   for (Complaint complaint; !is_stopping_;) {
     Status done = attempt();
     if (done || !may_pass(done.error())) return done;
-    complaint.say("database: " + done.error().message);
+    complaint.warn_if_changed("database: " + done.error().message);
     io_.restart();
     io_.run_for(retry_pause);
   }
@@ -154,13 +154,13 @@ Status RunningNode::open_custody() {
 Result<bool> RunningNode::try_custody(Complaint& complaint) {
   const auto failed = [&](const Error& error) -> Result<bool> {
     if (error.code == Code::io && has_lost_database()) {
-      complaint.say("database: " + error.message);
+      complaint.warn_if_changed("database: " + error.message);
       return false;
     }
     if (error.code == Code::configuration || error.code == Code::io) {
       return Unexpected(error);
     }
-    complaint.say("custody: " + error.message);
+    complaint.warn_if_changed("custody: " + error.message);
     return false;
   };
   if (!backend_) {

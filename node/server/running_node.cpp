@@ -49,7 +49,8 @@ std::optional<wire::v1::Answer> refusal_of_guest(Core& core,
                                                  const server::Worker::IncomingCall& incoming,
                                                  const Call& call) {
   if (!incoming.is_guest) return std::nullopt;
-  Answered<Done> allowed = core.may_ask({incoming.client, call, incoming.protocol}, read_clocks());
+  Answered<Done> allowed =
+      core.check_call_allowed({incoming.client, call, incoming.protocol}, read_clocks());
   if (allowed) return std::nullopt;
   return encode(Answer(Refused{std::move(allowed).error()}));
 }
@@ -117,13 +118,13 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   auto responses = core_->handle(decoded, now, &deferred, &postponed);
   std::vector<PendingPartial> owed;
   for (RsaWork& work : deferred) {
-    server::Service::Reply reply = worker_->take_reply(indexes[work.place]);
+    server::Service::Reply reply = worker_->take_reply(indexes[work.call_index]);
     owed.push_back({std::move(work), std::move(reply)});
   }
   if (!owed.empty()) answer_later(*rsa_, *owed_partials_, std::move(owed));
   for (PostponedStep& step : postponed) {
-    retry_after_job(*rsa_, *worker_, std::move(step.job), *formatted[step.place],
-                    worker_->take_reply(indexes[step.place]));
+    retry_after_job(*rsa_, *worker_, std::move(step.job), *formatted[step.call_index],
+                    worker_->take_reply(indexes[step.call_index]));
   }
   recorder_.answers(responses, now);
   // A newcomer's card comes after the proposal, and gives `accept` its name.

@@ -114,7 +114,7 @@ void Server::welcome(const std::shared_ptr<io::TlsStream>& stream,
     stream->close({Code::not_pinned, "this client is no longer admitted"});
     return;
   }
-  if (const Status placed = place(connection); !placed) {
+  if (const Status placed = assign_slot(connection); !placed) {
     dismiss(*stream, placed.error());
     return;
   }
@@ -127,7 +127,7 @@ void Server::welcome(const std::shared_ptr<io::TlsStream>& stream,
 }
 
 // Among the clients or among the guests, as the list says now.
-Status Server::place(const std::shared_ptr<Connection>& connection) {
+Status Server::assign_slot(const std::shared_ptr<Connection>& connection) {
   const Limits& limits = settings_.limits;
   const ed25519::Point& client = connection->client();
   if (!allowed_(client)) {
@@ -184,7 +184,7 @@ void Server::recheck_clients() {
     }
   }
   for (const auto& connection : changed) {
-    if (const Status placed = place(connection); !placed) connection->close(placed.error());
+    if (const Status placed = assign_slot(connection); !placed) connection->close(placed.error());
   }
 }
 

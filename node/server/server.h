@@ -110,7 +110,7 @@ class Server {
                     const boost::asio::ip::address& address, const Status& done);
   void welcome(const std::shared_ptr<io::TlsStream>& stream,
                const boost::asio::ip::address& address);
-  Status place(const std::shared_ptr<Connection>& connection);
+  Status assign_slot(const std::shared_ptr<Connection>& connection);
   void unplace(const std::shared_ptr<Connection>& connection);
   void forget(const std::shared_ptr<Connection>& connection);
   void finish_stopping();

@@ -21,7 +21,7 @@ class StartupWait {
   bool bears(const Error& error) {
     if (limit_ && std::chrono::steady_clock::now() - began_ >= *limit_) return false;
     // The clock's message has other seconds each time.
-    if (error.code != Code::clock_behind || !has_waited_) complaint_.say(error.message);
+    if (error.code != Code::clock_behind || !has_waited_) complaint_.warn_if_changed(error.message);
     has_waited_ = true;
     return true;
   }

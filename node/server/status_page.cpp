@@ -60,12 +60,13 @@ status::Root root_of(const RootLine& line, const ceremony::EpochRecord& record,
   } else if (self.custody_state != wire::custody_ready) {
     root.missing.push_back({self.name, self.custody_state});
   }
-  root.life = status::life_of({self.name, line.state != wire::RootState::removed,
-                               line.state == wire::RootState::active ? "" : line.state.text(),
-                               record, line.state, line.life, self.refresh_every_s, self.custody},
-                              now_s);
-  if (record.terms.empty() || !root.life.is_in_use()) return root;
-  status::add_certificate_end(root.life, record.root, line.ending, now_s);
+  root.lifecycle = status::compute_lifecycle(
+      {self.name, line.state != wire::RootState::removed,
+       line.state == wire::RootState::active ? "" : line.state.text(), record, line.state,
+       line.lifecycle, self.refresh_every_s, self.custody},
+      now_s);
+  if (record.terms.empty() || !root.lifecycle.is_in_use()) return root;
+  status::add_certificate_end(root.lifecycle, record.root, line.ending, now_s);
   for (const auto& certificate : line.certificates)
     root.issued.push_back(
         {certificate.name, certificate.validity.valid_after, certificate.validity.valid_before});
@@ -81,10 +82,9 @@ status::Node self_of(const Description& self, const std::string& quorum, ShowNam
   node.custody = self.custody;
   node.custody_state = self.custody_state;
   node.replicas = status::replicas_of(self.health);
-  if (!self.policy_trouble.empty()) {  // the error may quote a person's file
-    node.problem =
-        "its newer policy.toml is not in force: " +
-        (names == ShowNames::yes ? self.policy_trouble : "`quorate-node check` says why");
+  if (!self.policy_error.empty()) {  // the error may quote a person's file
+    node.problem = "its newer policy.toml is not in force: " +
+                   (names == ShowNames::yes ? self.policy_error : "`quorate-node check` says why");
   }
   const auto identity = ed25519::Point::parse(self.identity);
   if (!identity) return node;

@@ -177,7 +177,7 @@ void RudeService::release(const ed25519::Point& client) {
 
 void RudeService::watch(std::function<void(Presence)> changed) {
   changed_ = std::move(changed);
-  look();
+  poll_outage();
 }
 
 void RudeService::stop() {
@@ -185,7 +185,7 @@ void RudeService::stop() {
   looking_.cancel();
 }
 
-void RudeService::look() {
+void RudeService::poll_outage() {
   if (!changed_) return;
   const bool is_away = is_in_use_ && spell_at(rudeness_, steady_ms()) == Outage::away;
   if (is_away != is_away_) {
@@ -197,7 +197,7 @@ void RudeService::look() {
   looking_.async_wait(
       [weak = std::weak_ptr<RudeService*>(alive_)](const boost::system::error_code& cancelled) {
         const auto self = weak.lock();
-        if (!cancelled && self) (*self)->look();
+        if (!cancelled && self) (*self)->poll_outage();
       });
 }
 

@@ -56,7 +56,7 @@ class RudeService : public Service {
   void send_later(std::uint32_t delay_ms, Answer answer, const Reply& reply);
   void hold(const ed25519::Point& client, Answer answer, const Reply& reply);
   void release(const ed25519::Point& client);
-  void look();
+  void poll_outage();
 
   boost::asio::io_context& io_;
   const Rudeness rudeness_;

@@ -118,10 +118,10 @@ Status WaitingFolder::take_decisions(const std::function<Answer(ceremony::Call)>
       const Result<std::string> blob = read_text(file(id, suffix_of(decision)));
       if (!blob) continue;
       QUORATE_TRY(ceremony::WaitingFile waiting, read(id));
-      waiting.operator_word.assign(blob->begin(), blob->end());
+      waiting.operator_confirmation.assign(blob->begin(), blob->end());
       const Answer answer = call(decision == OperatorDecision::accept
                                      ? call_of(waiting)
-                                     : ceremony::call::Reject{id, waiting.operator_word});
+                                     : ceremony::call::Reject{id, waiting.operator_confirmation});
       const auto* refused = std::get_if<Refused>(&answer);
       discard(file(id, suffix_of(decision)));
       QUORATE_CHECK(

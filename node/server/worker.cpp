@@ -74,8 +74,9 @@ void Worker::retry_parked() {
   const std::lock_guard lock(mutex_);
   for (; !parked_.empty(); parked_.pop_back()) {  // the last first, so that the first ends in front
     Waiting& last = parked_.back();
-    if (!last.asked.is_guest) ++waiting_;
-    (last.asked.is_guest ? guests_ : queue_of(last.asked.client)).push_front(std::move(last));
+    if (!last.incoming_call.is_guest) ++waiting_;
+    (last.incoming_call.is_guest ? guests_ : queue_of(last.incoming_call.client))
+        .push_front(std::move(last));
   }
 }
 
@@ -145,8 +146,8 @@ bool Worker::can_park(const IncomingCall& incoming) const {
   std::size_t alike = 0;
   std::size_t of_client = 0;
   for (const Waiting& waiting : parked_) {
-    if (waiting.asked.is_guest == incoming.is_guest) ++alike;
-    if (waiting.asked.client == incoming.client) ++of_client;
+    if (waiting.incoming_call.is_guest == incoming.is_guest) ++alike;
+    if (waiting.incoming_call.client == incoming.client) ++of_client;
   }
   return alike < (incoming.is_guest ? limits_.guests_parked : limits_.parked) &&
          of_client < limits_.parked_per_client;
@@ -169,7 +170,7 @@ std::vector<Worker::Waiting> Worker::take_batch() {
     const auto queue = queues_.find(round_robin_.front());
     QUORATE_INVARIANT(queue != queues_.end() && !queue->second.empty());
     Waiting& next = queue->second.front();
-    const wire::v1::Ask& call = next.asked.call;
+    const wire::v1::Ask& call = next.incoming_call.call;
     const bool is_one_too_many = (call.has_history() && histories++ >= limits_.histories) ||
                                  (is_search_for_statement(call) && searches++ > 0);
     if (is_one_too_many) {  // with all that its client has asked since
@@ -198,7 +199,7 @@ std::vector<Worker::Waiting> Worker::take_batch() {
 void Worker::serve(std::vector<Waiting> batch) {
   std::vector<IncomingCall> calls;
   calls.reserve(batch.size());
-  for (Waiting& waiting : batch) calls.push_back(std::move(waiting.asked));
+  for (Waiting& waiting : batch) calls.push_back(std::move(waiting.incoming_call));
   in_hand_ = batch;
   auto answers = handle_(calls);
   in_hand_ = {};

@@ -104,7 +104,7 @@ class Worker : public Service {
 
  private:
   struct Waiting {
-    IncomingCall asked;
+    IncomingCall incoming_call;
     Reply reply;
   };
   void run();

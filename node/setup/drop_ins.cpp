@@ -27,11 +27,11 @@ struct Extent {
 // The lines of a key. A list may take several, so the parser says where it ends.
 std::optional<Extent> extent_of(std::string_view text, const settings::Section& top,
                                 std::string_view key) {
-  constexpr int most_lines = 1000;
+  constexpr int max_lines = 1000;
   std::size_t begin = text.size() - text::without_bom(text).size();
   for (std::size_t line = 1; line < top.line_of(key); ++line) begin = next_line(text, begin);
   std::size_t end = begin;
-  for (int lines = 0; lines < most_lines && end < text.size(); ++lines) {
+  for (int lines = 0; lines < max_lines && end < text.size(); ++lines) {
     end = next_line(text, end);
     const auto alone = settings::Section::parse(text.substr(begin, end - begin), "");
     if (alone && alone->has(key)) return Extent{begin, end};

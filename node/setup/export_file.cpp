@@ -94,10 +94,10 @@ bool is_free_for_issuer(std::string_view path) {
   const auto is_first = [&](std::string_view name) { return parts.front() == name; };
   const auto ends_in = [&](std::string_view end) { return path.ends_with(end); };
   return std::ranges::all_of(parts, is_plain_part) &&
-         std::ranges::none_of(settings::Words{"token", "waiting", "people.d", "policy.d",
-                                              "reload.json", "known.json"},
+         std::ranges::none_of(settings::NameList{"token", "waiting", "people.d", "policy.d",
+                                                 "reload.json", "known.json"},
                               is_first) &&
-         std::ranges::any_of(settings::Words{".json", ".jwks", ".jwk", ".pem", ".crt", ".cer"},
+         std::ranges::any_of(settings::NameList{".json", ".jwks", ".jwk", ".pem", ".crt", ".cer"},
                              ends_in);
 }
 

@@ -173,7 +173,7 @@ Result<Folder> folder_of(Texts texts, const fs::path& directory,
     if (client.person.empty() || client.person == client.name ||
         folder.policy.policy.has_person(client.person) || folder.person(client.person) != nullptr)
       continue;
-    folder.warnings.push_back(client.place + ": the client " + client.name + " belongs to " +
+    folder.warnings.push_back(client.location + ": the client " + client.name + " belongs to " +
                               client.person +
                               ", whom the policy does not know; it can still connect");
   }

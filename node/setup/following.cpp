@@ -145,7 +145,8 @@ std::string applied_sections(const policy::Contents& local, const policy::Conten
   for (const policy::Profile& profile : merged.profiles) titles.insert("profile " + profile.name);
   for (const wire::Successor& successor : merged.successors)
     titles.insert("successor " + successor.root);
-  std::erase_if(titles, [&](const std::string& title) { return local.places.contains(title); });
+  std::erase_if(titles,
+                [&](const std::string& title) { return local.section_locations.contains(title); });
   std::string text;
   for (const policy::SectionText& section : policy::agreed_sections(head)) {
     if (titles.erase(section.title()) > 0) text.append("\n").append(section.text) += '\n';

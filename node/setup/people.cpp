@@ -19,7 +19,7 @@ using config::PersonFile;
 namespace {
 
 struct RoleMeaning {
-  std::string_view word;
+  std::string_view role_name;
   std::string_view meaning;
 };
 constexpr std::array<RoleMeaning, 5> role_meanings = {{
@@ -275,7 +275,7 @@ void note_what_stays(const setup::Folder& now, const Grants& grants, const std::
     for (const config::ClientRole role : grants.client_roles) {
       if (!client.roles.contains(role)) continue;
       left.push_back(person + " keeps the role " + std::string(name(role)) + " by the client at " +
-                     client.place + advice);
+                     client.location + advice);
     }
   }
 }
@@ -360,8 +360,8 @@ std::string format_roles(const setup::Folder& folder, const std::string& name) {
   const PersonEntry entry = entry_of(folder, name);
   std::string text = name + " has " + groups_and_roles(entry) + ".\n";
   for (const RoleMeaning& role : role_meanings) {
-    if (std::ranges::count(entry.roles, role.word) == 0) continue;
-    text.append("  ").append(role.word).append(": ").append(role.meaning) += '\n';
+    if (std::ranges::count(entry.roles, role.role_name) == 0) continue;
+    text.append("  ").append(role.role_name).append(": ").append(role.meaning) += '\n';
   }
   return text;
 }
@@ -416,7 +416,7 @@ std::string people_table(const std::vector<PersonEntry>& people) {
 Result<Grants> grants_as_typed(const setup::Folder& now, const std::vector<std::string>& groups,
                                const std::vector<std::string>& roles) {
   Grants grants{groups};
-  settings::Words known;
+  settings::NameList known;
   for (const policy::Group& group : now.policy.policy.contents().groups)
     known.emplace_back(group.name);
   for (const std::string& group : groups) {
@@ -540,7 +540,7 @@ std::vector<std::string> manual_locations(const setup::Folder& now, const std::s
   std::vector<std::string> locations;
   if (now.person(name) == nullptr) locations = person_sections(now, name);
   for (const config::Client& client : now.config.clients) {
-    if (client.person == name && is_by_hand(now, client)) locations.push_back(client.place);
+    if (client.person == name && is_by_hand(now, client)) locations.push_back(client.location);
   }
   return locations;
 }

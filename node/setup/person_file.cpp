@@ -59,18 +59,18 @@ Status read_keys(Section& top, PersonFile& person) {
   return Done{};
 }
 
-Result<std::vector<PersonFile::LocatedText>> read_words(Section& top, std::string_view key) {
+Result<std::vector<PersonFile::LocatedText>> read_located_list(Section& top, std::string_view key) {
   QUORATE_TRY(const std::vector<Item> items, top.items(key));
-  std::vector<PersonFile::LocatedText> words;
+  std::vector<PersonFile::LocatedText> located_items;
   std::set<std::string_view> seen;
   for (const Item& item : items) {
     if (!seen.insert(item.text).second) {
       return top.expected(key, item,
                           "each item only once; `" + printable(item.text) + "` is there twice");
     }
-    words.push_back({item.text, item.line});
+    located_items.push_back({item.text, item.line});
   }
-  return words;
+  return located_items;
 }
 
 Status read_roles(Section& top, PersonFile& person) {
@@ -150,10 +150,10 @@ Result<PersonFile> parse_person(std::string_view text, const std::string& file) 
   person.file = file;
   QUORATE_CHECK(read_head(top, person));
   QUORATE_CHECK(read_keys(top, person));
-  QUORATE_TRY(person.groups, read_words(top, "groups"));
+  QUORATE_TRY(person.groups, read_located_list(top, "groups"));
   QUORATE_CHECK(read_roles(top, person));
   QUORATE_CHECK(read_subjects(top, person));
-  QUORATE_TRY(person.accounts, read_words(top, "acme"));
+  QUORATE_TRY(person.accounts, read_located_list(top, "acme"));
   QUORATE_TRY(std::vector<Section> sections, top.sections("client"));
   for (Section& section : sections) {
     QUORATE_TRY(PersonFile::Client client, read_client(section));

@@ -50,8 +50,8 @@ class Serials {
   static constexpr std::uint64_t retention_s = std::uint64_t{8} * 86'400;
   static constexpr std::uint64_t first_derived = std::uint64_t{1} << 48;
 
-  explicit Serials(sql::Database& database, std::size_t most_in_memory = 10'500'000)
-      : database_(database), max_in_memory_(most_in_memory) {}
+  explicit Serials(sql::Database& database, std::size_t max_in_memory = 10'500'000)
+      : database_(database), max_in_memory_(max_in_memory) {}
 
   // Builds the in-memory set now. Without this call, the set is built on first use.
   Status load();

@@ -153,10 +153,10 @@ Status Verdicts::renew(std::uint64_t leaf, const AnswerRow& row) {
   return bind_answer(query, leaf, row).run();
 }
 
-Status Verdicts::spend(std::uint64_t made_s, const ByteArray<32>& hiding) {
+Status Verdicts::spend(std::uint64_t created_s, const ByteArray<32>& hiding) {
   // The simulator plants these two bugs in the nonce pool. This check would mask them.
   if (QUORATE_PLANTED(nonce_kept_after_use) || QUORATE_PLANTED(nonces_on_disk)) return Done{};
-  const Nonce key{sql::as_time(made_s), hiding};
+  const Nonce key{sql::as_time(created_s), hiding};
   auto& known = known_.get().is_spent;
   const auto found = known.find(key);
   if (found == known.end()) {
@@ -269,10 +269,10 @@ Result<std::size_t> Verdicts::prune_nonces(std::uint64_t before_s, std::size_t m
                               "hiding LIMIT 1 OFFSET ?2",
                               sql::as_time(before_s), sql::as_time(max_rows)));
   known_.forget();
-  const auto [made_s, hiding] = first_kept.value_or(Key{sql::as_time(before_s), {}});
+  const auto [created_s, hiding] = first_kept.value_or(Key{sql::as_time(before_s), {}});
   QUORATE_TRY(const std::uint64_t count,
               database_.run_and_count("DELETE FROM spent_nonce WHERE (made, hiding) < (?1, ?2)",
-                                      made_s, hiding));
+                                      created_s, hiding));
   return static_cast<std::size_t>(count);
 }
 
@@ -423,8 +423,8 @@ Status Verdicts::read_ahead(const Ahead& ahead) {
   for (const auto& [not_after, request_id] : ahead.requests)
     known.leaves.try_emplace(RequestIndexKey{sql::as_time(not_after), short_id(request_id)});
   for (const auto& key : ahead.serials) serials.try_emplace(key);
-  for (const auto& [made_s, hiding] : ahead.nonces)
-    known.is_spent.try_emplace(Nonce{sql::as_time(made_s), hiding}, false);
+  for (const auto& [created_s, hiding] : ahead.nonces)
+    known.is_spent.try_emplace(Nonce{sql::as_time(created_s), hiding}, false);
   if (known.leaves.empty() && serials.empty() && known.is_spent.empty()) return Done{};
 
   // The results enter the caches only on success. After a partial read, the remaining keys would

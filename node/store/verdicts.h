@@ -101,12 +101,12 @@ class Verdicts {
   // Replaces the row that `put()` stored for this leaf.
   Status renew(std::uint64_t leaf, const AnswerRow& row);
 
-  // Records a commitment as spent. `made_s` is the creation time that the nonce pool recorded for
+  // Records a commitment as spent. `created_s` is the creation time that the nonce pool recorded for
   // the pair. Fails with `nonce_spent` if the commitment is already recorded.
   //
   // The pool hands out each pair only once, so this is a second line of defense. It catches a
   // machine that was resumed from a memory snapshot, provided that its disk was not restored too.
-  Status spend(std::uint64_t made_s, const ByteArray<32>& hiding);
+  Status spend(std::uint64_t created_s, const ByteArray<32>& hiding);
 
   // Deletes about `max_rows` rows: verdict rows, commitments and serials whose retention has ended
   // by the horizon, and then rows in the tables of older layouts. Returns true if more may remain.

@@ -59,12 +59,12 @@ Option describe_option(const CLI::Option& source) {
   option.group = source.get_group();
   const int argument_count = source.get_allow_extra_args() ? source.get_items_expected_max()
                                                            : source.get_items_expected_min();
-  option.words = static_cast<std::size_t>(std::max(argument_count, 0));
-  if (option.words == 0) return option;
+  option.max_arguments = static_cast<std::size_t>(std::max(argument_count, 0));
+  if (option.max_arguments == 0) return option;
   read_type(source.get_type_name(), option);
   name_value(option);
   option.is_repeatable =
-      option.words == 1 && source.get_expected_max() > 1 && source.get_delimiter() == 0;
+      option.max_arguments == 1 && source.get_expected_max() > 1 && source.get_delimiter() == 0;
   option.usual = source.get_default_str();
   return option;
 }
@@ -90,7 +90,7 @@ Command describe(const CLI::App& program) {
   command.group = program.get_group() == "Subcommands" ? "Commands" : program.get_group();
   for (const CLI::Option* option : program.get_options()) {
     if (option->get_group().empty()) continue;
-    (option->get_positional() ? command.places : command.options)
+    (option->get_positional() ? command.positionals : command.options)
         .push_back(describe_option(*option));
   }
   std::ranges::stable_sort(command.options, {}, rank_of);
@@ -103,7 +103,7 @@ Command describe(const CLI::App& program) {
 
 std::string label_of(const Option& option) {
   const std::string names = joined(option.names);
-  if (!names.starts_with('-')) return names + (option.words > 1 ? "..." : "");
+  if (!names.starts_with('-')) return names + (option.max_arguments > 1 ? "..." : "");
   return option.value.empty() ? names : names + " " + option.value;
 }
 
@@ -134,7 +134,7 @@ std::string usage_of(const Command& command) {
     if (option.is_required) out += " " + option.names.back() + " " + option.value;
   }
   out += " [OPTIONS]";
-  for (const Option& positional : command.places)
+  for (const Option& positional : command.positionals)
     out += positional.is_required ? " " + label_of(positional) : " [" + label_of(positional) + "]";
   return out;
 }

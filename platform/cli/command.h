@@ -31,7 +31,7 @@ struct Option {
   std::string usual;                 // the value where the option is left out
   std::vector<std::string> choices;  // the only values that it takes; empty: any
   std::string range;                 // "2 - 26", where it takes numbers between two
-  std::size_t words = 0;             // that it takes behind its name, at most
+  std::size_t max_arguments = 0;     // that it takes behind its name, at most
   bool is_required = false;
   bool is_repeatable = false;
   std::string group;
@@ -43,7 +43,7 @@ struct Command {
   std::string notes;  // the end of --help: more about it, and an example
   std::string group;
   std::vector<Option> options;
-  std::vector<Option> places;
+  std::vector<Option> positionals;
   std::vector<Command> commands;  // one of which must follow
 };
 

@@ -57,10 +57,10 @@ struct Row {
 
 std::vector<Row> rows_of(const Command& command) {
   std::vector<Row> rows;
-  rows.reserve(command.commands.size() + command.places.size() + command.options.size());
+  rows.reserve(command.commands.size() + command.positionals.size() + command.options.size());
   for (const Command& below : command.commands)
     rows.push_back({below.group, below.name, below.what});
-  for (const Option& positional : command.places)
+  for (const Option& positional : command.positionals)
     rows.push_back({"Arguments", label_of(positional), meaning_of(positional)});
   for (const Option& option : command.options) {
     if (option.names.back() != "--help")
@@ -166,17 +166,17 @@ std::string notes(const std::string& text) {
 std::string entry(const Option& option) {
   std::string out = ".TP\n";
   std::string names;
-  const bool is_place = !option.names.front().starts_with('-');
+  const bool is_positional = !option.names.front().starts_with('-');
   for (const std::string& name : option.names) {
-    names += (names.empty() ? "" : ", ") + (is_place ? italic(name) : bold(name));
+    names += (names.empty() ? "" : ", ") + (is_positional ? italic(name) : bold(name));
   }
   out += names;
-  if (!option.value.empty() && !is_place) out += " " + italic(option.value);
+  if (!option.value.empty() && !is_positional) out += " " + italic(option.value);
   std::string description = sentence(option.what);
   if (!option.choices.empty()) description += " One of: " + joined(option.choices) + ".";
   if (!option.range.empty()) description += " Range: " + option.range + ".";
   if (!option.usual.empty()) description += " Default: " + option.usual + ".";
-  if (option.is_required && !is_place) description += " Required.";
+  if (option.is_required && !is_positional) description += " Required.";
   return out + "\n" + line(description);
 }
 
@@ -186,8 +186,9 @@ std::string synopsis(const Command& command) {
     if (option.is_required) out += " " + bold(option.names.back()) + " " + italic(option.value);
   }
   out += " [" + italic("OPTION") + "...]";
-  for (const Option& positional : command.places) {
-    const std::string name = italic(positional.names.front()) + (positional.words > 1 ? "..." : "");
+  for (const Option& positional : command.positionals) {
+    const std::string name =
+        italic(positional.names.front()) + (positional.max_arguments > 1 ? "..." : "");
     out += positional.is_required ? " " + name : " [" + name + "]";
   }
   if (!command.commands.empty()) out += " " + italic("COMMAND");
@@ -196,7 +197,7 @@ std::string synopsis(const Command& command) {
 
 std::string entries(const Command& command, std::string_view left_out = "") {
   std::string out;
-  for (const Option& positional : command.places) out += entry(positional);
+  for (const Option& positional : command.positionals) out += entry(positional);
   for (const Option& option : command.options) {
     if (option.names.back() != left_out) out += entry(option);
   }
@@ -240,9 +241,9 @@ std::string folded(const std::string& page) {
 // Where on the line the last word stands.
 struct Position {
   const Command* command;
-  const Option* option = nullptr;  // whose value it is
-  std::size_t values = 0;          // that this option still takes
-  std::size_t place = 0;           // else: behind so many words that are no options
+  const Option* option = nullptr;    // whose value it is
+  std::size_t values = 0;            // that this option still takes
+  std::size_t positional_index = 0;  // else: behind so many words that are no options
 };
 
 void step_over(Position& position, const std::string& argument) {
@@ -254,11 +255,11 @@ void step_over(Position& position, const std::string& argument) {
   position.values = 0;
   if (argument.starts_with('-')) {
     position.option = find_option(*position.command, argument);
-    position.values = position.option == nullptr ? 0 : position.option->words;
+    position.values = position.option == nullptr ? 0 : position.option->max_arguments;
   } else if (const Command* below = find_command(*position.command, argument)) {
     position = {below};
   } else {
-    ++position.place;
+    ++position.positional_index;
   }
 }
 
@@ -335,8 +336,10 @@ std::optional<std::vector<Candidate>> complete(const Command& program,
     for (const Command& below : command.commands) add(out, prefix, below.name, below.what);
     return out;
   }
-  if (command.places.empty()) return options_of(command, prefix);
-  return values_of(command.places[std::min(position.place, command.places.size() - 1)], prefix, "");
+  if (command.positionals.empty()) return options_of(command, prefix);
+  return values_of(
+      command.positionals[std::min(position.positional_index, command.positionals.size() - 1)],
+      prefix, "");
 }
 
 }  // namespace quorate::cli

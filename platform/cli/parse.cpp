@@ -71,9 +71,9 @@ EarlyExit explain(const CLI::App& program, const CLI::ParseError& error) {
   const Level& last = levels.back();
   // Something is missing or left over. What was left over says more: a mistyped --root is why
   // --root is missing.
-  const bool is_about_words = dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr ||
-                              dynamic_cast<const CLI::RequiredError*>(&error) != nullptr;
-  if (is_about_words) {
+  const bool is_argument_error = dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr ||
+                                 dynamic_cast<const CLI::RequiredError*>(&error) != nullptr;
+  if (is_argument_error) {
     for (const Level& level : levels) {
       for (const std::string& argument : level.app->remaining()) {
         if (argument != "--") return explain(level, last, argument);

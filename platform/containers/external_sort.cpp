@@ -75,10 +75,10 @@ Sorter::Sorter(Capacity capacity)
 
 void Sorter::add(ByteView row) {
   ++size_;
-  const std::size_t used = state_.rows.size() + state_.places.size() * sizeof(Position);
+  const std::size_t used = state_.rows.size() + state_.positions.size() * sizeof(Position);
   if (!capacity_.folder.empty() && used + row.size() > capacity_.memory) write_run();
   if (state_.failure) return;
-  state_.places.push_back({prefix_of(row), state_.rows.size(), row.size()});
+  state_.positions.push_back({prefix_of(row), state_.rows.size(), row.size()});
   state_.rows.insert(state_.rows.end(), row.begin(), row.end());
 }
 
@@ -92,15 +92,16 @@ ByteView Sorter::row_at(const Position& position) const {
 }
 
 void Sorter::sort_rows() const {
-  std::sort(state_.places.begin(), state_.places.end(), [&](const Position& a, const Position& b) {
-    return a.prefix != b.prefix ? a.prefix < b.prefix : is_before(row_at(a), row_at(b));
-  });
+  std::sort(state_.positions.begin(), state_.positions.end(),
+            [&](const Position& a, const Position& b) {
+              return a.prefix != b.prefix ? a.prefix < b.prefix : is_before(row_at(a), row_at(b));
+            });
 }
 
 void Sorter::write_run() const {
-  if (state_.places.empty()) return;
+  if (state_.positions.empty()) return;
   sort_rows();
-  for (const Position& position : state_.places) {
+  for (const Position& position : state_.positions) {
     const auto size = static_cast<RowSize>(position.size);
     ByteArray<sizeof(RowSize)> head;
     std::memcpy(head.data(), &size, head.size());
@@ -112,7 +113,7 @@ void Sorter::write_run() const {
   }
   state_.ends.push_back(state_.file.size());
   state_.rows.clear();
-  state_.places.clear();
+  state_.positions.clear();
 }
 
 Status Sorter::merge(const std::function<Status(ByteView row)>& callback) const {
@@ -148,13 +149,13 @@ Status Sorter::merge(const std::function<Status(ByteView row)>& callback) const 
 Status Sorter::each(const std::function<Status(ByteView row)>& callback) const {
   if (state_.ends.empty()) {
     sort_rows();
-    for (const Position& position : state_.places) QUORATE_CHECK(callback(row_at(position)));
+    for (const Position& position : state_.positions) QUORATE_CHECK(callback(row_at(position)));
     return Done{};
   }
   write_run();
   if (state_.failure) return status();
   state_.rows = Bytes();  // the runs' buffers take their memory
-  state_.places = std::vector<Position>();
+  state_.positions = std::vector<Position>();
   return merge(callback);
 }
 

@@ -80,7 +80,7 @@ class Sorter {
     ScratchFile file;
     std::vector<std::uint64_t> ends = {};  // of the runs in the file
     Bytes rows = {};                       // that are in no run yet
-    std::vector<Position> places = {};
+    std::vector<Position> positions = {};
     std::optional<Error> failure = {};
   };
 

@@ -42,7 +42,7 @@ bool ends_session(const PGresult* result) {
 }
 
 // By the codes of the PostgreSQL manual's appendix A.
-const char* way_out_of(std::string_view state) {
+const char* remedy_for(std::string_view state) {
   if (state == "25006") return "; the server is read-only: connect to the primary";
   if (state == "53100") return "; free up space on the server's disk";
   if (state == "42501") return "; make the node's role the owner of the database and its tables";
@@ -122,9 +122,9 @@ Unexpected<Error> connection_error(const PGconn* handle, const Host& host) {
   const auto mentions = [&](std::string_view phrase) {
     return report.find(phrase) != std::string_view::npos;
   };
-  const auto refused = [&](const char* way_out) {
+  const auto refused = [&](const char* remedy) {
     return fail(Code::configuration, "can't log in to PostgreSQL at " + host.shown() + " (" +
-                                         last_reason(report) + "): " + way_out);
+                                         last_reason(report) + "): " + remedy);
   };
   if (libpq().PQconnectionNeedsPassword(handle) != 0) {
     return refused(
@@ -270,7 +270,7 @@ Command with_milliseconds(const char* sql, std::uint64_t ms) {
 
 Status check_facts(const Rows& facts, const Connection& connection) {
   const auto text = [&](FactColumn column) { return printable(text_of(facts.view(0, column))); };
-  const std::string server = "PostgreSQL at " + connection.place();
+  const std::string server = "PostgreSQL at " + connection.server_address();
   if (facts.integer(0, fact_is_standby) != 0) {
     return fail(Code::io,
                 server + " is read-only, since it is a standby: promote it, or name the primary");
@@ -352,7 +352,7 @@ Command::Command(std::string text, std::span<const Parameter> parameters) : sql(
 }
 
 Connection::Connection(Handle handle, std::string endpoint)
-    : handle_(std::move(handle)), place_(std::move(endpoint)) {
+    : handle_(std::move(handle)), server_address_(std::move(endpoint)) {
   libpq().PQsetNoticeReceiver(handle_.get(), on_notice, this);
   if (libpq().PQsetnonblocking(handle_.get(), 1) != 0 ||
       libpq().PQenterPipelineMode(handle_.get()) != 1)
@@ -489,8 +489,8 @@ Error Connection::refusal(const PGresult* result) {
   failed_state_ = field_of(result, PG_DIAG_SQLSTATE);
   if (ends_session(result)) return lose(message_of(result)).value();
   if (failed_state_.empty()) return lose().value();  // libpq's own
-  return {Code::io,
-          "PostgreSQL at " + place_ + ": " + message_of(result) + way_out_of(failed_state_)};
+  return {Code::io, "PostgreSQL at " + server_address_ + ": " + message_of(result) +
+                        remedy_for(failed_state_)};
 }
 
 Unexpected<Error> Connection::lose(std::string reason) {
@@ -507,7 +507,8 @@ Unexpected<Error> Connection::lose(std::string reason) {
     if (reason.empty()) reason = "unexpected response";
   }
   handle_.reset();
-  loss_.message = "the connection to PostgreSQL at " + place_ + " was lost (" + reason + ")";
+  loss_.message =
+      "the connection to PostgreSQL at " + server_address_ + " was lost (" + reason + ")";
   return Unexpected(loss_);
 }
 

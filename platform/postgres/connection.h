@@ -56,7 +56,7 @@ class Connection {
 
   bool is_open() const { return handle_ != nullptr; }
   const Error& loss() const { return loss_; }  // why it is not
-  const std::string& place() const { return place_; }
+  const std::string& server_address() const { return server_address_; }
   int server_process() const { return libpq().PQbackendPID(handle_.get()); }
   bool is_in_transaction() const;
   // Of the last exchange(): the SQLSTATE of its failure, and the server's first warning. Or empty.
@@ -80,7 +80,7 @@ class Connection {
   static void on_notice(void* connection, const PGresult* notice);
 
   Handle handle_;
-  std::string place_;
+  std::string server_address_;
   Error loss_{Code::io, {}};
   Names names_;  // of prepared statements
   std::uint64_t named_ = 0;

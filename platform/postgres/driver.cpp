@@ -7,7 +7,7 @@
 namespace quorate::postgres {
 namespace {
 
-constexpr std::size_t most_pending_bytes = std::size_t{2} << 20;
+constexpr std::size_t max_pending_bytes = std::size_t{2} << 20;
 constexpr std::uint64_t silence_in_snapshot_ms = 3'600'000;
 
 Unexpected<Error> only_a_snapshot() {
@@ -137,14 +137,14 @@ Result<Rows> Driver::call(const SqlText& text, std::span<const Parameter> parame
   return rows;
 }
 
-Status Driver::tell(const SqlText& text, std::span<const Parameter> parameters) {
+Status Driver::send_statement(const SqlText& text, std::span<const Parameter> parameters) {
   if (!is_in_transaction()) {
     QUORATE_CHECK(call(text, parameters));
     return Done{};
   }
   QUORATE_CHECK(admit(text));
   pending_.add_or_hold(text, parameters);
-  return pending_.size_bytes() < most_pending_bytes ? Status(Done{}) : send_all();
+  return pending_.size_bytes() < max_pending_bytes ? Status(Done{}) : send_all();
 }
 
 Result<Rows> Driver::round_trip() {
@@ -173,7 +173,7 @@ Status Driver::send_all() {
 
 Status Driver::check_no_warning() const {
   if (connection_->warning().empty()) return Done{};
-  return fail(Code::io, "PostgreSQL at " + connection_->place() + " committed with a " +
+  return fail(Code::io, "PostgreSQL at " + connection_->server_address() + " committed with a " +
                             connection_->warning() +
                             ". A failover could lose that commit, so it counts as failed: check "
                             "the server and its standby");

@@ -39,7 +39,7 @@ class Driver final : public sql::Database, public sql::Server {
 
   // For statements. The first waits for the answer, the second only outside of a transaction.
   Result<Rows> call(const SqlText& text, std::span<const Parameter> parameters);
-  Status tell(const SqlText& text, std::span<const Parameter> parameters);
+  Status send_statement(const SqlText& text, std::span<const Parameter> parameters);
 
  private:
   Status begin_transaction() override;

@@ -32,7 +32,7 @@ class KnownText::Bound final : public sql::Statement {
     bind(parameter, {Type::bigint, false, bytes}, BindMode::copy);
   }
   void bind_null(int parameter) override {
-    if (const auto index = place_of(parameter)) clear(*index);
+    if (const auto index = parameter_slot(parameter)) clear(*index);
   }
 
   Result<bool> step() override {
@@ -47,7 +47,7 @@ class KnownText::Bound final : public sql::Statement {
   }
   Status run() override {
     reset();
-    return driver_.tell(text_, parameters_);
+    return driver_.send_statement(text_, parameters_);
   }
   Result<std::uint64_t> run_and_count() override {
     reset();
@@ -75,14 +75,14 @@ class KnownText::Bound final : public sql::Statement {
 
  private:
   // None: the text leaves that number out.
-  std::optional<std::size_t> place_of(int parameter) const {
+  std::optional<std::size_t> parameter_slot(int parameter) const {
     const auto found = std::ranges::find(text_.parameters, parameter);
     if (found == text_.parameters.end()) return std::nullopt;
     return static_cast<std::size_t>(found - text_.parameters.begin());
   }
 
   void bind(int parameter, Parameter value, BindMode keeping) {
-    const std::optional<std::size_t> index = place_of(parameter);
+    const std::optional<std::size_t> index = parameter_slot(parameter);
     if (!index) return;
     if (keeping == BindMode::copy) {
       copies_[*index].assign(value.bytes.begin(), value.bytes.end());
@@ -138,7 +138,7 @@ struct Token {
   std::string text;  // a word in lower case, a mark, "?" for a parameter, or "'" for a literal
   std::size_t begin = 0;
   std::size_t end = 0;
-  std::size_t place = 0;  // of a parameter, in SqlText::parameters
+  std::size_t parameter_index = 0;  // of a parameter, in SqlText::parameters
 };
 
 bool is_in_word(char c) { return is_made_of({&c, 1}, Letters::any_case, "_"); }
@@ -182,9 +182,9 @@ class Tokens {
         const int number = whole_number<int>(written.substr(1)).value_or(highest + 1);
         highest = std::max(highest, number);
         const auto known = std::ranges::find(text.parameters, number);
-        token.place = static_cast<std::size_t>(known - text.parameters.begin());
+        token.parameter_index = static_cast<std::size_t>(known - text.parameters.begin());
         if (known == text.parameters.end()) text.parameters.push_back(number);
-        text.translated += "$" + std::to_string(token.place + 1);
+        text.translated += "$" + std::to_string(token.parameter_index + 1);
       } else {
         text.translated += written;
       }
@@ -240,9 +240,10 @@ std::optional<PlainInsert> plain_insert_in(std::string_view sql, const Tokens& t
   if (!values) return std::nullopt;
   PlainInsert plain;
   std::size_t i = *values + 2;
-  for (; tokens.has(i, {"?", ","}); i += 2) plain.places.push_back(tokens[i].place);
+  for (; tokens.has(i, {"?", ","}); i += 2)
+    plain.parameter_indexes.push_back(tokens[i].parameter_index);
   if (!tokens.has(i, {"?", ")"})) return std::nullopt;
-  plain.places.push_back(tokens[i].place);
+  plain.parameter_indexes.push_back(tokens[i].parameter_index);
   plain.before_values = sql.substr(0, tokens[*values].begin);
   plain.after_values = sql.substr(tokens[i + 1].end);
   i += 2;
@@ -260,7 +261,7 @@ bool Pending::BufferedInsert::takes(const SqlText& other,
                                     std::span<const Parameter> parameters) const {
   if (&other != text) return false;
   for (std::size_t i = 0; i < columns.size(); ++i) {
-    const Parameter& value = parameters[text->plain->places[i]];
+    const Parameter& value = parameters[text->plain->parameter_indexes[i]];
     const Type current_type = columns[i].type;
     if (!value.is_null && current_type != Type::unknown && current_type != value.type) return false;
   }
@@ -313,10 +314,10 @@ void Pending::add_or_hold(const SqlText& text, std::span<const Parameter> parame
 
   BufferedInsert& buffered = buffered_[table];
   buffered.text = &text;
-  buffered.columns.resize(text.plain->places.size());
+  buffered.columns.resize(text.plain->parameter_indexes.size());
   ++buffered.rows;
   for (std::size_t i = 0; i < buffered.columns.size(); ++i) {
-    const Parameter& value = parameters[text.plain->places[i]];
+    const Parameter& value = parameters[text.plain->parameter_indexes[i]];
     Column& column = buffered.columns[i];
     if (value.is_null) {
       column.has_null = true;

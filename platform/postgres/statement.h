@@ -24,7 +24,7 @@ namespace quorate::postgres {
 // INSERT INTO t (a, b) VALUES (?1, ?2), perhaps with ON CONFLICT DO NOTHING.
 struct PlainInsert {
   std::string before_values;
-  std::vector<std::size_t> places;  // of each column's value, in SqlText::parameters
+  std::vector<std::size_t> parameter_indexes;  // of each column's value, in SqlText::parameters
   std::string after_values;
 };
 

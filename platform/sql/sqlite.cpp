@@ -30,7 +30,7 @@ bool is_disk_failure(int code) {
 }
 
 // Several times what a verdict writes.
-constexpr std::uintmax_t least_room_bytes = std::uintmax_t{256} * 1024;
+constexpr std::uintmax_t min_free_bytes = std::uintmax_t{256} * 1024;
 
 bool is_failed_write(int code) {
   const int primary = code & 0xff;
@@ -63,7 +63,7 @@ class Sqlite::Prepared final : public Statement {
 
   Query use(Sqlite& database, Prepared*& cache_slot) {
     database_ = &database;  // another object may have prepared it: take_over()
-    place_ = &cache_slot;
+    cache_slot_ = &cache_slot;
     return Query(*this);
   }
 
@@ -129,7 +129,7 @@ class Sqlite::Prepared final : public Statement {
     if (sqlite3_db_handle(statement_) == database_->handle_) {
       sqlite3_reset(statement_);
       sqlite3_clear_bindings(statement_);
-      if (!QUORATE_SOMETIMES("database: statement dropped")) std::swap(*place_, spare);
+      if (!QUORATE_SOMETIMES("database: statement dropped")) std::swap(*cache_slot_, spare);
     }
     delete spare;  // none, unless the same text was in use twice
   }
@@ -137,7 +137,8 @@ class Sqlite::Prepared final : public Statement {
  private:
   Sqlite* database_;
   sqlite3_stmt* statement_;
-  Prepared** place_ = nullptr;  // where it waits for its next use; gone once the database has moved
+  Prepared** cache_slot_ =
+      nullptr;  // where it waits for its next use; gone once the database has moved
 };
 
 Result<std::unique_ptr<Sqlite>> Sqlite::open(const std::filesystem::path& file, Files& files) {
@@ -186,10 +187,10 @@ void Sqlite::move_log_into_file() {
     poison(std::string("can't checkpoint SQLite's write-ahead log: ") + sqlite3_errstr(code));
 }
 
-Status Sqlite::empty_log(int least_pages) {
+Status Sqlite::empty_log(int min_pages) {
   QUORATE_INVARIANT(!is_in_transaction());
-  if (least_pages > 0) {
-    if (poison_ || pages_in_log_ < least_pages) return Done{};
+  if (min_pages > 0) {
+    if (poison_ || pages_in_log_ < min_pages) return Done{};
     move_log_into_file();
     return poison_ ? move() : Status(Done{});
   }
@@ -341,7 +342,7 @@ std::string Sqlite::write_problem() const {
 void Sqlite::inspect_disk() {
   std::error_code ignored;
   const Status disk_space = files_.check_capacity(
-      std::filesystem::absolute(file_, ignored).parent_path(), least_room_bytes);
+      std::filesystem::absolute(file_, ignored).parent_path(), min_free_bytes);
   disk_full_message_ = disk_space ? "" : disk_space.error().message;
   // Leaving a poisoned file copies all of it, which is no work for every second.
   if (!disk_space || poison_ || failed_write_.empty()) return;

@@ -57,7 +57,7 @@ class Sqlite final : public Database {
   Result<std::uint64_t> size_bytes() override;
 
   void postpone_emptying() override { max_pages_in_log_ = 4 * long_log_pages; }
-  Status empty_log(int least_pages) override;
+  Status empty_log(int min_pages) override;
 
   // A commit that failed while writing to the disk poisons the file: then all of it is copied to a
   // new one, at once and again at each begin(), and until that has worked every call fails with

@@ -36,7 +36,7 @@ namespace {
 
 std::string in_backquotes(std::string_view key) { return "`" + std::string(key) + "`"; }
 
-std::string place(const std::string& file, std::size_t line) {
+std::string location_prefix(const std::string& file, std::size_t line) {
   return file + ":" + std::to_string(line) + ": ";
 }
 
@@ -116,7 +116,7 @@ bool looks_like_toml(std::string_view line) {
 // What the parser says, or stumbled over, and what to do about it.
 struct Remedy {
   std::string_view problem;
-  std::string_view words;
+  std::string_view advice;
 };
 constexpr std::string_view quotes_remedy = "these quotes are typographic: write \" or '";
 constexpr std::string_view backslash_remedy =
@@ -300,13 +300,13 @@ std::string with_remedy(std::string_view description, std::string_view text,
                here.starts_with(remedy.problem);
       });
   std::string out(description);
-  if (found != remedies.end()) out.append("; ").append(found->words);
+  if (found != remedies.end()) out.append("; ").append(found->advice);
   return out;
 }
 
 }  // namespace
 
-std::string did_you_mean(std::string_view written, const Words& choices) {
+std::string did_you_mean(std::string_view written, const NameList& choices) {
   std::string_view closest;
   std::size_t fewest = std::string::npos;
   for (const std::string_view choice : choices) {
@@ -323,12 +323,12 @@ struct Section::Position {
   const toml::table* table;
   std::string file;
   std::string path;  // "profile.": what a header inside begins with
-  std::set<std::string, std::less<>> asked;
+  std::set<std::string, std::less<>> queried_keys;
   std::set<std::string, std::less<>> known = {};          // keys that may stand here, for advice
   std::set<std::string, std::less<>> known_outside = {};  // in the section that this one is in
 
   const toml::node* call(std::string_view key) {
-    asked.emplace(key);
+    queried_keys.emplace(key);
     known.emplace(key);
     return table->get(key);
   }
@@ -340,7 +340,7 @@ struct Section::Position {
   // "; is it `max_validty` in line 28?": what stands there in place of a key, misspelt.
   std::string misspelt(std::string_view key) const {
     for (const auto& [written, node] : *table) {
-      if (asked.contains(written.str()) || !looks_like(written.str(), key)) continue;
+      if (queried_keys.contains(written.str()) || !looks_like(written.str(), key)) continue;
       return "; is it " + in_backquotes(written.str()) + " in line " +
              std::to_string(settings::line_of(node)) + "?";
     }
@@ -355,7 +355,7 @@ struct Section::Position {
                               : "; it belongs to [" + path.substr(0, end) +
                                     "], above the header of this section";
     }
-    Words free;
+    NameList free;
     for (const std::string& key : known) {
       if (!table->contains(key)) free.emplace_back(key);
     }
@@ -397,14 +397,14 @@ Result<Section> Section::parse(std::string_view text, const std::string& file) {
   if (!readable) return mistake(file + ": not TOML: " + readable.error().message);
   *readable = without_paste_marks(*readable);
   if (const std::optional<Excess> excess = first_excess(*readable))
-    return mistake(place(file, excess->line) + excess->what);
+    return mistake(location_prefix(file, excess->line) + excess->what);
   try {
     auto document = std::make_shared<const toml::table>(toml::parse(*readable, file));
     const toml::table* table = document.get();
     return Section(std::make_unique<Position>(Position{std::move(document), table, file, {}, {}}));
   } catch (const toml::parse_error& error) {
     const toml::source_position at = error.source().begin;
-    return mistake(place(file, at.line) + "not TOML: " +
+    return mistake(location_prefix(file, at.line) + "not TOML: " +
                    with_remedy(error.description(), *readable, {at.line, at.column}));
   }
 }
@@ -428,7 +428,7 @@ std::size_t Section::line_of(std::string_view key) const {
 }
 
 Unexpected<Error> Section::expected(std::string_view key, std::string_view expectation) const {
-  const std::string where = place(position_->file, line_of(key));
+  const std::string where = location_prefix(position_->file, line_of(key));
   if (!has(key)) {
     return mistake(where + in_backquotes(key) + " is missing: expected " +
                    std::string(expectation) + position_->misspelt(key));
@@ -438,24 +438,24 @@ Unexpected<Error> Section::expected(std::string_view key, std::string_view expec
 
 Unexpected<Error> Section::expected(std::string_view key, const Item& item,
                                     std::string_view expectation) const {
-  return mistake(place(position_->file, item.line) + in_backquotes(key) + ": expected " +
+  return mistake(location_prefix(position_->file, item.line) + in_backquotes(key) + ": expected " +
                  std::string(expectation));
 }
 
 Unexpected<Error> Section::expected_keyword(std::string_view key, const Item& written,
-                                            const Words& choices) const {
+                                            const NameList& choices) const {
   return expected(key, written,
                   enumerated(choices, " or ") + ", not " + in_backquotes(printable(written.text)) +
                       did_you_mean(written.text, choices));
 }
 
 Unexpected<Error> Section::expected_keyword(std::string_view key, const std::string& written,
-                                            const Words& choices) const {
+                                            const NameList& choices) const {
   return expected_keyword(key, Item{written, line_of(key)}, choices);
 }
 
 Unexpected<Error> Section::wrong(std::string_view problem) const {
-  return mistake(place(position_->file, line()) + std::string(problem));
+  return mistake(location_prefix(position_->file, line()) + std::string(problem));
 }
 
 Result<std::string> Section::text(std::string_view key) {
@@ -621,9 +621,10 @@ Result<Rate> Section::rate(std::string_view key) {
 
 Status Section::finish() const {
   for (const auto& [key, node] : *position_->table) {
-    if (!position_->asked.contains(key.str())) {
-      return mistake(place(position_->file, settings::line_of(node)) + "there is no setting " +
-                     in_backquotes(key.str()) + " here" + position_->likely_slip(key.str()));
+    if (!position_->queried_keys.contains(key.str())) {
+      return mistake(location_prefix(position_->file, settings::line_of(node)) +
+                     "there is no setting " + in_backquotes(key.str()) + " here" +
+                     position_->likely_slip(key.str()));
     }
   }
   return Done{};

@@ -38,11 +38,11 @@ struct Rate {
   std::uint64_t seconds;
 };
 
-using Words = std::vector<std::string_view>;
+using NameList = std::vector<std::string_view>;
 
 // "; did you mean `forbidden`?": where somebody who wrote this may have meant one of these words,
 // in another case, with a slip or two, or only begun. Empty where none is close.
-std::string did_you_mean(std::string_view written, const Words& choices);
+std::string did_you_mean(std::string_view written, const NameList& choices);
 
 // The text as TOML writes it, in quotes: for files that programs write.
 std::string in_quotes(std::string_view text);
@@ -131,9 +131,9 @@ class Section {
   // For a text that must be one of these words: "expected key, oidc or key+oidc, not `Oidc`; did
   // you mean `oidc`?"
   [[nodiscard]] Unexpected<Error> expected_keyword(std::string_view key, const Item& written,
-                                                   const Words& choices) const;
+                                                   const NameList& choices) const;
   [[nodiscard]] Unexpected<Error> expected_keyword(std::string_view key, const std::string& written,
-                                                   const Words& choices) const;
+                                                   const NameList& choices) const;
   [[nodiscard]] Unexpected<Error> wrong(std::string_view problem) const;
   // Where the key stands, or the section that lacks it.
   std::size_t line_of(std::string_view key) const;

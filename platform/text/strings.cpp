@@ -21,9 +21,8 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
     for (std::size_t j = 1; j <= b.size(); ++j) {
       const std::size_t changed = last[j - 1] + (a[i - 1] == b[j - 1] ? 0 : 1);
       row[j] = std::min({last[j] + 1, row[j - 1] + 1, changed});
-      const bool have_changed_places =
-          i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1];
-      if (have_changed_places) row[j] = std::min(row[j], before_last[j - 2] + 1);
+      const bool are_transposed = i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1];
+      if (are_transposed) row[j] = std::min(row[j], before_last[j - 2] + 1);
     }
     before_last = std::move(last);
     last = std::move(row);

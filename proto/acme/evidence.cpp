@@ -43,10 +43,10 @@ Result<Evidence> read_evidence(ByteView bytes) {
     return fail(Code::too_large, "it has more than 400 validation results");
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(NodeValidation validation, read_node_validation(in, out.order.terms));
-    if (i > 0 && validation.node <= out.witnesses.back().node && !QUORATE_PLANTED(witness_twice))
+    if (i > 0 && validation.node <= out.validations.back().node && !QUORATE_PLANTED(witness_twice))
       return fail(Code::malformed,
                   "the validating nodes must be sorted by key, without duplicates");
-    out.witnesses.push_back(std::move(validation));
+    out.validations.push_back(std::move(validation));
   }
   QUORATE_CHECK(in.finish("the evidence"));
   return out;
@@ -82,8 +82,8 @@ bool is_validation_result(const ed25519::Point& node, const OrderId& id, std::si
 Bytes encode(const Evidence& evidence) {
   encoding::Writer out;
   out.blob(encode(evidence.order)).blob(bytes_of(evidence.jwk)).blob(bytes_of(evidence.jws));
-  out.count(evidence.witnesses.size());
-  for (const NodeValidation& validation : evidence.witnesses) {
+  out.count(evidence.validations.size());
+  for (const NodeValidation& validation : evidence.validations) {
     out.raw(validation.node);
     for (const ValidationResult& result : validation.results) write(out, result);
   }
@@ -98,7 +98,7 @@ Result<Evidence> decode_evidence(ByteView bytes) {
 
 Result<statement::Request> request_for(const statement::Statement& statement, Evidence evidence) {
   std::stable_sort(
-      evidence.witnesses.begin(), evidence.witnesses.end(),
+      evidence.validations.begin(), evidence.validations.end(),
       [](const NodeValidation& a, const NodeValidation& b) { return a.node < b.node; });
   statement::Request out{statement::encode(statement),
                          {{statement::acme_evidence, encode(evidence)}}};
@@ -124,12 +124,12 @@ std::optional<Evidence> evidence_behind(std::uint8_t type, ByteView text) {
 }
 
 std::size_t count_results(const Evidence& evidence) {
-  return evidence.witnesses.size() * evidence.order.terms.names.size();
+  return evidence.validations.size() * evidence.order.terms.names.size();
 }
 
 Status verify_validation_results(const Evidence& evidence) {
   const OrderId id = order_id(evidence.order);
-  for (const NodeValidation& validation : evidence.witnesses) {
+  for (const NodeValidation& validation : evidence.validations) {
     const Result<ed25519::Point> node = ed25519::Point::parse(validation.node);
     for (std::size_t index = 0; index < validation.results.size(); ++index) {
       if (node && is_validation_result(*node, id, index, validation.results[index])) continue;
@@ -149,7 +149,7 @@ std::vector<Identity> counted_validators(const Evidence& evidence,
     return has(allowed, result.seen.method);
   };
   std::vector<Identity> out;
-  for (const NodeValidation& validation : evidence.witnesses) {
+  for (const NodeValidation& validation : evidence.validations) {
     if (is_member(validation.node) && std::ranges::all_of(validation.results, is_allowed))
       out.push_back(validation.node);
   }

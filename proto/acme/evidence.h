@@ -76,9 +76,9 @@ struct NodeValidation {
 
 struct Evidence {
   Order order;
-  std::string jwk;                        // AccountKey::jwk()
-  std::string jws;                        // jose::Jws::text of the finalize request
-  std::vector<NodeValidation> witnesses;  // up to 64, ascending by node, each once
+  std::string jwk;                          // AccountKey::jwk()
+  std::string jws;                          // jose::Jws::text of the finalize request
+  std::vector<NodeValidation> validations;  // up to 64, ascending by node, each once
 
   friend bool operator==(const Evidence&, const Evidence&) = default;
 };

@@ -103,8 +103,8 @@ Result<statement::Statement> check_finalize(const Order& order, std::string_view
   QUORATE_TRY(x509::Csr csr, as_misfit(x509::decode_csr(der), "the CSR can't be used: "));
   if (csr.key == key.ssh_key().blob())
     return misfit("the CSR has the account's key: make another key for the certificate");
-  QUORATE_TRY(const std::string common_name, common_name_in(csr.said));
-  QUORATE_CHECK(check_csr_names(csr.said, common_name, order.terms.names));
+  QUORATE_TRY(const std::string common_name, common_name_in(csr.declared_fields));
+  QUORATE_CHECK(check_csr_names(csr.declared_fields, common_name, order.terms.names));
   return statement_of(order.terms, std::move(csr.key), common_name);
 }
 

@@ -15,8 +15,8 @@ std::vector<Bytes> signatures_of(const Envelope& envelope) {
   return out;
 }
 
-Status check_signed(const statement::BundleContents& judge, const Envelope& envelope) {
-  return statement::check_update(judge, envelope.payload, signatures_of(envelope));
+Status check_signed(const statement::BundleContents& authority_bundle, const Envelope& envelope) {
+  return statement::check_update(authority_bundle, envelope.payload, signatures_of(envelope));
 }
 
 }  // namespace
@@ -62,11 +62,12 @@ Result<TrustChain::Taken> TrustChain::take_next(Link link) {
 Result<TrustChain::Taken> TrustChain::compare(const Link& known, Link other) {
   if (other.hash == known.hash) return Taken::known;
   const bool is_first = &known == &links_.front();
-  const Link& judge = is_first ? known : *(&known - 1);
+  const Link& authority_link = is_first ? known : *(&known - 1);
   if (!is_first) {
-    QUORATE_CHECK(statement::check_follows(other.contents, judge.contents, judge.envelope.payload));
+    QUORATE_CHECK(statement::check_follows(other.contents, authority_link.contents,
+                                           authority_link.envelope.payload));
   }
-  QUORATE_CHECK(check_signed(judge.contents, other.envelope));
+  QUORATE_CHECK(check_signed(authority_link.contents, other.envelope));
   QUORATE_CHECK(check_signed(other.contents, other.envelope));
   split_ = Split{known.envelope, std::move(other.envelope)};
   return is_split();
@@ -74,7 +75,7 @@ Result<TrustChain::Taken> TrustChain::compare(const Link& known, Link other) {
 
 Unexpected<Error> TrustChain::is_split() const {
   return fail(Code::equivocation, "two trust bundles of one version are signed, " +
-                                      to_hex(statement::bundle_hash(split_->one.payload)) +
+                                      to_hex(statement::bundle_hash(split_->first.payload)) +
                                       " and " +
                                       to_hex(statement::bundle_hash(split_->other.payload)) +
                                       ": nothing that rests on this chain can be trusted");

@@ -39,7 +39,7 @@ class TrustChain {
   // Two bundles of one version, each signed as the chain demands: whoever signs lets people see
   // different worlds, or lost his keys. The proof convinces everybody who follows the chain.
   struct Split {
-    Envelope one;
+    Envelope first;
     Envelope other;
   };
   enum class Taken {

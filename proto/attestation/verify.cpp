@@ -457,8 +457,9 @@ class AttestationValidator {
     if (tokens_ == nullptr) {
       return fail(Code::provider_unavailable, "this verifier is not set up to validate ID tokens");
     }
-    QUORATE_TRY(std::string subject, tokens_->judge({root.trust, text_of(signature),
-                                                     to_base64url(signed_.document()), now_s_}));
+    QUORATE_TRY(std::string subject,
+                tokens_->validate_token(
+                    {root.trust, text_of(signature), to_base64url(signed_.document()), now_s_}));
     out_.subjects[root.trust.name] = std::move(subject);
     return Done{};
   }
@@ -492,9 +493,9 @@ void Endorsements::discount(const std::string& name, std::string reason) {
 
 Endorsements who_vouches(const Envelope& envelope, const Policy& policy,
                          const TokenValidator* tokens, std::uint64_t now_s, SignatureCache* cache) {
-  AttestationValidator judge(envelope, policy, tokens, now_s, cache);
-  for (const EnvelopeSignature& signature : envelope.signatures) judge.take(signature);
-  Endorsements out = std::move(judge).finish();
+  AttestationValidator validator(envelope, policy, tokens, now_s, cache);
+  for (const EnvelopeSignature& signature : envelope.signatures) validator.take(signature);
+  Endorsements out = std::move(validator).finish();
   QUORATE_IF_PLANTED(trusted_keyid, planted::trust_keyids(out, envelope, policy, tokens, now_s));
   return out;
 }
@@ -532,7 +533,7 @@ Result<ProviderKeys> ProviderKeys::of(const Policy& policy) {
   return out;
 }
 
-Result<std::string> ProviderKeys::judge(const Question& question) const {
+Result<std::string> ProviderKeys::validate_token(const Question& question) const {
   QUORATE_TRY(const oidc::Token token, oidc::Token::parse(question.token));
   const std::string& issuer = question.root.issuer;
   const auto set = sets_.find(issuer);

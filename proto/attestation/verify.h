@@ -66,7 +66,7 @@ class TokenValidator {
   virtual ~TokenValidator() = default;
   // The token's subject: only of a token by this issuer for this audience alone, with an algorithm
   // and a signature of its keys, not expired, of exactly this nonce.
-  virtual Result<std::string> judge(const Question& question) const = 0;
+  virtual Result<std::string> validate_token(const Question& question) const = 0;
 };
 
 // A signature is tried with the root that its `keyid` names. Where it names none that the policy
@@ -181,7 +181,7 @@ class ProviderKeys final : public TokenValidator {
 
   // `token_invalid`, `token_issuer`, `token_audience`, `token_expired`, `token_nonce`,
   // `token_key_unknown`. The algorithm is one of the key's, whatever the token says.
-  Result<std::string> judge(const Question& question) const override;
+  Result<std::string> validate_token(const Question& question) const override;
 
  private:
   std::map<std::string, oidc::KeySet> sets_;  // by issuer

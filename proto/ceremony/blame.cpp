@@ -138,7 +138,7 @@ Result<encoding::Signed> read_signed(encoding::Reader& in, std::size_t limit) {
 }
 
 void put_field(encoding::Writer& out, const IndexInSlice& slice) {
-  out.u32(slice.size).raw(slice.root).u32(slice.place).count(slice.path.size());
+  out.u32(slice.size).raw(slice.root).u32(slice.leaf_index).count(slice.path.size());
   for (const encoding::Hash& hash : slice.path) out.raw(hash);
 }
 
@@ -146,7 +146,7 @@ Result<IndexInSlice> read_slice(encoding::Reader& in) {
   IndexInSlice slice{};
   QUORATE_TRY(slice.size, in.u32("the slice's size"));
   QUORATE_TRY(slice.root, in.array<32>("the slice's root"));
-  QUORATE_TRY(slice.place, in.u32("the index in the slice"));
+  QUORATE_TRY(slice.leaf_index, in.u32("the index in the slice"));
   QUORATE_TRY(const std::uint16_t hashes, in.count(slice_path_limit, "the slice's path"));
   slice.path.resize(hashes);
   for (encoding::Hash& hash : slice.path) {

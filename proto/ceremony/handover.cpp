@@ -71,13 +71,13 @@ Result<HandoverNote> decode_note(ByteView body) {
 
 Result<Published> read_published(encoding::Reader& in) {
   constexpr std::size_t longest_type = 128;
-  constexpr std::size_t most_signatures = 16;
+  constexpr std::size_t max_note_signatures = 16;
   constexpr std::size_t largest_signature = 8192;
   Published out;
   QUORATE_TRY(out.type, in.text(longest_type, "the type"));
   QUORATE_TRY(const ByteView payload, in.blob(statement::largest_statement, "the payload"));
   append(out.payload, payload);
-  QUORATE_TRY(const std::uint16_t count, in.count(most_signatures, "signatures"));
+  QUORATE_TRY(const std::uint16_t count, in.count(max_note_signatures, "signatures"));
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const ByteView signature, in.blob(largest_signature, "a signature"));
     append(out.signatures.emplace_back(), signature);

@@ -64,13 +64,13 @@ SignedSlice sign_slice(const ed25519::SigningKey& identity, std::span<const Byte
   for (std::uint32_t index = 0; index < size; ++index) {
     row.push_back(ledger::leaf_hash(bodies[index]));
     positions[index].size = size;
-    positions[index].place = index;
+    positions[index].leaf_index = index;
     positions[index].path.reserve(static_cast<unsigned>(std::bit_width(size - 1)));
   }
   // Row by row, so that each hash is computed once. A last one without a sibling moves up as it is.
   for (unsigned level = 0; row.size() > 1; ++level) {
     for (IndexInSlice& position : positions) {
-      const std::size_t sibling = (position.place >> level) ^ 1U;
+      const std::size_t sibling = (position.leaf_index >> level) ^ 1U;
       if (sibling < row.size()) position.path.push_back(row[sibling]);
     }
     for (std::size_t i = 0; i < row.size(); i += 2)
@@ -94,7 +94,7 @@ bool is_slice_signed(const ed25519::Point& identity, const IndexInSlice& slice,
 }
 
 bool is_in_slice(ByteView body, const IndexInSlice& slice) {
-  return ledger::includes({slice.size, slice.root}, slice.place, ledger::leaf_hash(body),
+  return ledger::includes({slice.size, slice.root}, slice.leaf_index, ledger::leaf_hash(body),
                           slice.path);
 }
 

@@ -72,7 +72,7 @@ inline constexpr std::size_t slice_path_limit = 32;
 struct IndexInSlice {
   std::uint32_t size;
   encoding::Hash root;
-  std::uint32_t place;               // from 0
+  std::uint32_t leaf_index;          // from 0
   std::vector<encoding::Hash> path;  // from the leaf upwards
 
   friend bool operator==(const IndexInSlice&, const IndexInSlice&) = default;
@@ -88,7 +88,7 @@ struct Brief {
 
 struct SignedSlice {
   ed25519::Signature signature;
-  std::vector<IndexInSlice> places;  // in the order of the bodies
+  std::vector<IndexInSlice> positions;  // in the order of the bodies
 };
 // Of at least one body.
 SignedSlice sign_slice(const ed25519::SigningKey& identity, std::span<const Bytes> bodies);
@@ -105,10 +105,11 @@ SignedSlice sign_slice(const ed25519::SigningKey& identity, std::span<const Byte
 // (docs/protocol/signing.md).
 
 // How long a node keeps an unused pair.
-inline constexpr std::uint64_t pair_life_ms = std::uint64_t{10} * 60 * 1000;
+inline constexpr std::uint64_t pair_lifetime_ms = std::uint64_t{10} * 60 * 1000;
 // How old a client lets its commitments become: what is left is for the way to the node, and for
 // waiting there.
-inline constexpr std::uint64_t commitment_life_ms = pair_life_ms - std::uint64_t{2} * 60 * 1000;
+inline constexpr std::uint64_t commitment_lifetime_ms =
+    pair_lifetime_ms - std::uint64_t{2} * 60 * 1000;
 
 // That one ask may want, and one answer hold.
 inline constexpr std::size_t max_pairs = 64;

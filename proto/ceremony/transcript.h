@@ -126,12 +126,12 @@ namespace call {
 struct Open {
   Bytes proposal;
   std::vector<Bytes> administrators;  // SSHSIG blobs
-  Bytes operator_word{};              // an SSHSIG blob, where the kind needs one and it is at hand
+  Bytes operator_confirmation{};      // an SSHSIG blob, where the kind needs one and it is at hand
 };
 struct Retire {
   Bytes retirement;  // retirement.h
   std::vector<Bytes> administrators;
-  Bytes operator_word{};
+  Bytes operator_confirmation{};
 };
 struct Hellos {
   Id ceremony;

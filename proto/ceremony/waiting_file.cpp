@@ -21,7 +21,7 @@ std::string armour(const WaitingFile& file) {
   encoding::Writer out;
   out.u8(1).blob(file.body);
   write_administrators(out, file.administrators);
-  out.blob(file.operator_word);
+  out.blob(file.operator_confirmation);
   return ssh::armour(armour_label, std::move(out).bytes());
 }
 
@@ -37,15 +37,15 @@ Result<WaitingFile> decode_waiting_file(std::string_view text) {
   append(file.body, body);
   QUORATE_TRY(file.administrators, read_administrators(in));
   QUORATE_TRY(const ByteView confirmation, in.blob(max_sshsig_size, "operator's word"));
-  append(file.operator_word, confirmation);
+  append(file.operator_confirmation, confirmation);
   QUORATE_CHECK(in.finish("the ceremony"));
   return file;
 }
 
 Call call_of(const WaitingFile& file) {
   if (decode_retirement(file.body))
-    return call::Retire{file.body, file.administrators, file.operator_word};
-  return call::Open{file.body, file.administrators, file.operator_word};
+    return call::Retire{file.body, file.administrators, file.operator_confirmation};
+  return call::Open{file.body, file.administrators, file.operator_confirmation};
 }
 
 Result<Id> id_as_typed(std::string typed, const std::vector<Id>& known) {

@@ -16,7 +16,7 @@ namespace quorate::ceremony {
 struct WaitingFile {
   Bytes body;  // a proposal, or a retirement
   std::vector<Bytes> administrators;
-  Bytes operator_word{};  // empty: not given yet
+  Bytes operator_confirmation{};  // empty: not given yet
 
   friend bool operator==(const WaitingFile&, const WaitingFile&) = default;
 };

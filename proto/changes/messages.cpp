@@ -137,7 +137,8 @@ Result<Query> decode_query(const wire::TrustDocumentQuery& message) {
     return fail(Code::malformed,
                 "malformed request: a query about changes must have a type from 0 to 3");
   encoding::Reader in(message.root);
-  Query query{.type = static_cast<Query::Type>(message.number), .root = {}, .page = message.place};
+  Query query{
+      .type = static_cast<Query::Type>(message.number), .root = {}, .page = message.document_index};
   QUORATE_TRY(query.root, in.array<32>("the root id"));
   if (query.type == Query::Type::buckets) {
     QUORATE_TRY(const ByteView buckets, in.raw(in.left(), "the buckets"));

@@ -46,13 +46,13 @@ const char* use_system_cas(CURL* curl) {
 
 struct BodyBuffer {
   std::string& body;
-  std::size_t most;
+  std::size_t max_body_bytes;
 };
 
 std::size_t take(char* data, std::size_t size, std::size_t count, void* target) {
   const BodyBuffer& basket = *static_cast<const BodyBuffer*>(target);
   const std::size_t bytes = size * count;
-  if (bytes > basket.most - basket.body.size()) return 0;  // which ends the transfer
+  if (bytes > basket.max_body_bytes - basket.body.size()) return 0;  // which ends the transfer
   basket.body.append(data, bytes);
   return bytes;
 }

@@ -53,10 +53,11 @@ void Endpoint::answer(net::Request request, Reply reply) {
   waiting_.push_back({wants_metrics, std::move(reply)});
   const bool is_first = waiting_.size() == 1;  // the others are told with it
   lock.unlock();
-  if (is_first) look_([this](const status::Overview& overview) { tell(overview); });
+  if (is_first)
+    poll_overview_([this](const status::Overview& overview) { publish_overview(overview); });
 }
 
-void Endpoint::tell(const status::Overview& overview) {
+void Endpoint::publish_overview(const status::Overview& overview) {
   std::vector<Waiting> waiting;
   {
     const std::lock_guard lock(mutex_);

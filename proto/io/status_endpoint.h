@@ -30,7 +30,8 @@ class Endpoint : public net::Service {
   using PollOverview = std::function<void(OverviewCallback callback)>;
   enum class For { loopback, anybody };
 
-  Endpoint(PollOverview poll_status, For whom) : look_(std::move(poll_status)), whom_(whom) {}
+  Endpoint(PollOverview poll_status, For whom)
+      : poll_overview_(std::move(poll_status)), whom_(whom) {}
 
   void answer(net::Request request, Reply reply) override;
 
@@ -40,9 +41,9 @@ class Endpoint : public net::Service {
     Reply reply;
   };
   static net::Answer show(const status::Overview& overview, bool wants_metrics);
-  void tell(const status::Overview& overview);
+  void publish_overview(const status::Overview& overview);
 
-  const PollOverview look_;
+  const PollOverview poll_overview_;
   const For whom_;
   std::mutex mutex_;  // guards what follows
   std::vector<Waiting> waiting_;

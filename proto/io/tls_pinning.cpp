@@ -19,14 +19,14 @@ int validation_index() {
   return index;
 }
 
-Status judge(X509_STORE_CTX* store, PeerDecision& judgement) {
+Status validate_peer(X509_STORE_CTX* store, PeerDecision& peer_decision) {
   const STACK_OF(X509)* const chain = X509_STORE_CTX_get0_untrusted(store);
   if (chain == nullptr || sk_X509_num(chain) != 1) {
     return fail(Code::not_pinned, "the peer presented a chain of certificates instead of one");
   }
   QUORATE_TRY(const ed25519::Point key, key_of(*sk_X509_value(chain, 0)));
-  judgement.key = key;
-  return judgement.check(key);
+  peer_decision.key = key;
+  return peer_decision.check(key);
 }
 
 // Takes the place of the whole of OpenSSL's verification.
@@ -34,10 +34,10 @@ int verify(X509_STORE_CTX* store, void*) {
   auto* const ssl =
       static_cast<SSL*>(X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx()));
   QUORATE_INVARIANT(ssl != nullptr);
-  auto* const judgement = static_cast<PeerDecision*>(SSL_get_ex_data(ssl, validation_index()));
-  QUORATE_INVARIANT(judgement != nullptr);
-  if (Status verdict = judge(store, *judgement); !verdict) {
-    judgement->refusal = std::move(verdict).error();
+  auto* const peer_decision = static_cast<PeerDecision*>(SSL_get_ex_data(ssl, validation_index()));
+  QUORATE_INVARIANT(peer_decision != nullptr);
+  if (Status verdict = validate_peer(store, *peer_decision); !verdict) {
+    peer_decision->refusal = std::move(verdict).error();
     X509_STORE_CTX_set_error(store, X509_V_ERR_CERT_REJECTED);  // the alert bad_certificate
     return 0;
   }
@@ -97,7 +97,9 @@ Unexpected<Error> openssl_failed(std::string_view doing) {
 }  // namespace
 
 TlsContext::TlsContext(TlsRole role, const ed25519::Point& identity, SSL_CTX* owned)
-    : side_(role), identity_(identity), tls_(std::make_unique<boost::asio::ssl::context>(owned)) {}
+    : tls_role_(role),
+      identity_(identity),
+      tls_(std::make_unique<boost::asio::ssl::context>(owned)) {}
 
 Result<TlsContext> TlsContext::make(TlsRole role, const ed25519::SigningKey& identity) {
   SSL_CTX* const tls = SSL_CTX_new(TLS_method());
@@ -107,8 +109,8 @@ Result<TlsContext> TlsContext::make(TlsRole role, const ed25519::SigningKey& ide
   return context;
 }
 
-void attach(SSL* connection, PeerDecision& judgement) {
-  QUORATE_INVARIANT(SSL_set_ex_data(connection, validation_index(), &judgement) == 1);
+void attach(SSL* connection, PeerDecision& peer_decision) {
+  QUORATE_INVARIANT(SSL_set_ex_data(connection, validation_index(), &peer_decision) == 1);
 }
 
 Result<encoding::Protocol> agreed_protocol(const SSL* connection) {

@@ -35,14 +35,14 @@ class TlsContext {
   // Fails with `internal` when OpenSSL does. The identity is not kept beyond OpenSSL's own copy.
   static Result<TlsContext> make(TlsRole role, const ed25519::SigningKey& identity);
 
-  TlsRole side() const { return side_; }
+  TlsRole tls_role() const { return tls_role_; }
   const ed25519::Point& identity() const { return identity_; }
 
  private:
   friend class TlsStream;
   TlsContext(TlsRole role, const ed25519::Point& identity, SSL_CTX* owned);
 
-  TlsRole side_;
+  TlsRole tls_role_;
   ed25519::Point identity_;
   std::unique_ptr<boost::asio::ssl::context> tls_;
 };
@@ -53,7 +53,7 @@ struct PeerDecision {
   std::optional<ed25519::Point> key;  // the peer's, once seen, also when it was refused
   std::optional<Error> refusal;
 };
-void attach(SSL* connection, PeerDecision& judgement);
+void attach(SSL* connection, PeerDecision& peer_decision);
 
 // What both sides agreed on. A peer that offers no ALPN at all is found only here:
 // OpenSSL asks the node's callback only when there is an offer.

@@ -40,7 +40,7 @@ std::shared_ptr<TlsStream> TlsStream::make(Tcp::socket socket, const TlsContext&
 
 TlsStream::TlsStream(Tcp::socket socket, const TlsContext& context, Deadlines deadlines,
                      PeerCheck check)
-    : side_(context.side()),
+    : tls_role_(context.tls_role()),
       identity_(context.identity()),
       deadlines_(deadlines),
       validation_{std::move(check), std::nullopt, std::nullopt},
@@ -61,7 +61,7 @@ void TlsStream::handshake(std::function<void(Status)> done) {
   arm(reading_, deadlines_.handshake,
       [this] { end({Code::timed_out, "the TLS handshake took too long"}); });
   tls_.async_handshake(
-      side_ == TlsRole::node ? asio::ssl::stream_base::server : asio::ssl::stream_base::client,
+      tls_role_ == TlsRole::node ? asio::ssl::stream_base::server : asio::ssl::stream_base::client,
       [self = shared_from_this()](ErrorCode failed) { self->on_handshake(failed); });
 }
 
@@ -342,7 +342,7 @@ Error TlsStream::explain(ErrorCode failed) const {
       ERR_GET_REASON(static_cast<unsigned>(failed.value())) == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE) {
     const std::string own_identity = to_hex(identity_.bytes());
     return {Code::not_pinned,
-            side_ == TlsRole::client
+            tls_role_ == TlsRole::client
                 ? reasons::unknown_client + (", whose identity key is " + own_identity)
                 : "the client does not accept this node's identity key, " + own_identity};
   }

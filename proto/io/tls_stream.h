@@ -115,7 +115,7 @@ class TlsStream : public std::enable_shared_from_this<TlsStream> {
   Error explain(ErrorCode failed) const;
   void arm(boost::asio::steady_timer& timer, Clock::duration after, std::function<void()> expired);
 
-  TlsRole side_;
+  TlsRole tls_role_;
   ed25519::Point identity_;
   Deadlines deadlines_;
   PeerDecision validation_;

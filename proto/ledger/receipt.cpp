@@ -13,7 +13,7 @@ namespace {
 Result<Checkpoint> open_note_once(const std::string& note, std::string_view origin,
                                   const ed25519::Point& identity) {
   constexpr std::size_t max_nodes = 256;
-  constexpr std::size_t most_notes = 4;
+  constexpr std::size_t max_cached_notes = 4;
   using Opened = std::vector<std::pair<std::string, Checkpoint>>;  // the newest first
   thread_local std::map<ed25519::Point, Opened> last;
   if (const auto found = last.find(identity); found != last.end()) {
@@ -24,7 +24,7 @@ Result<Checkpoint> open_note_once(const std::string& note, std::string_view orig
   QUORATE_TRY(Checkpoint checkpoint, open_note(note, origin, identity));
   if (last.size() == max_nodes) last.clear();
   Opened& opened = last[identity];
-  if (opened.size() == most_notes) opened.pop_back();
+  if (opened.size() == max_cached_notes) opened.pop_back();
   opened.emplace(opened.begin(), note, checkpoint);
   return checkpoint;
 }

@@ -23,7 +23,7 @@ constexpr std::uint64_t latest_time = 253'402'300'799;  // the end of the year 9
 constexpr std::array forbidden = {"crit", "jwk", "x5c", "b64", "zip", "enc", "cty"};
 
 // What the judge of a token looks at itself.
-constexpr std::array judged = {"iss", "sub", "aud", "exp", "nbf", "iat", "nonce"};
+constexpr std::array validated_claims = {"iss", "sub", "aud", "exp", "nbf", "iat", "nonce"};
 
 Unexpected<Error> invalid(const std::string& reason) {
   return fail(Code::token_invalid, "the token is not valid: " + reason);
@@ -78,8 +78,9 @@ std::optional<std::vector<std::string>> texts_of(const json& value) {
 // What is in an object never takes the place of a claim that stands beside it.
 void add_claims(const json& object, const std::string& path, Token& token) {
   for (const auto& [name, value] : object.items()) {
-    const bool is_judged = path.empty() && std::ranges::find(judged, name) != judged.end();
-    if (is_judged) continue;
+    const bool is_validated_claim =
+        path.empty() && std::ranges::find(validated_claims, name) != validated_claims.end();
+    if (is_validated_claim) continue;
     if (auto texts = texts_of(value)) token.claims.emplace(path + name, *std::move(texts));
   }
   for (const auto& [name, value] : object.items()) {

@@ -82,7 +82,8 @@ statement::TokenFacts facts_of(Token token, const Issuer& issuer,
           std::move(client)};
 }
 
-Result<statement::TokenFacts> Verifier::judge(std::string_view text, std::string_view nonce) const {
+Result<statement::TokenFacts> Verifier::validate_token(std::string_view text,
+                                                       std::string_view nonce) const {
   QUORATE_TRY(Token token, Token::parse(text));
   const Issuer* issuer = providers_.issuer_of(token);
   if (issuer == nullptr) return unknown_issuer(token, providers_.issuers());
@@ -91,7 +92,7 @@ Result<statement::TokenFacts> Verifier::judge(std::string_view text, std::string
   QUORATE_CHECK(check_for_whom(token, *issuer));
   if (!was_verified) QUORATE_CHECK(check_age(token, *issuer));
   QUORATE_CHECK(check_for_what(token, *issuer, nonce));
-  if (!was_verified) QUORATE_CHECK(check_standing(token, *issuer));
+  if (!was_verified) QUORATE_CHECK(check_key_known(token, *issuer));
   std::optional<std::string> person = person_(issuer->name, token.subject);
   return facts_of(std::move(token), *issuer, std::move(person));
 }
@@ -121,7 +122,7 @@ Status Verifier::check_age(const Token& token, const Issuer& issuer) const {
 }
 
 // Comes last: whether a key was found decided before what was judged.
-Status Verifier::check_standing(const Token& token, const Issuer& issuer) const {
+Status Verifier::check_key_known(const Token& token, const Issuer& issuer) const {
   switch (providers_.look_up(issuer, token.key_id, token.algorithm, moment_.steady_ms)) {
     case KeyLookup::known: return Done{};
     case KeyLookup::pending:

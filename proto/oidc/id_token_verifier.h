@@ -59,13 +59,13 @@ class Verifier final : public statement::Tokens {
         person_(std::move(person)),
         was_listed_(std::move(was_listed)) {}
 
-  Result<statement::TokenFacts> judge(std::string_view token,
-                                      std::string_view nonce) const override;
+  Result<statement::TokenFacts> validate_token(std::string_view token,
+                                               std::string_view nonce) const override;
 
  private:
   Status check_signature(const Token& token, const Issuer& issuer) const;
   Status check_age(const Token& token, const Issuer& issuer) const;
-  Status check_standing(const Token& token, const Issuer& issuer) const;
+  Status check_key_known(const Token& token, const Issuer& issuer) const;
 
   Providers& providers_;
   Moment moment_;

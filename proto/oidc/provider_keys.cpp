@@ -71,7 +71,7 @@ std::vector<const Issuer*> Providers::issuers() const {
 
 std::string Providers::unknown_key_reason(const Issuer& issuer,
                                           const std::optional<std::string>& key_id) const {
-  const Provider& provider = providers_[place_of(issuer)];
+  const Provider& provider = providers_[provider_index(issuer)];
   return provider.keys ? provider.keys->failure_reason(key_id)
                        : "none of the provider's signing keys has been fetched yet";
 }
@@ -79,7 +79,7 @@ std::string Providers::unknown_key_reason(const Issuer& issuer,
 const jose::PublicKey* Providers::find(const Issuer& issuer,
                                        const std::optional<std::string>& key_id,
                                        Algorithm algorithm, std::uint64_t now_ms) const {
-  const Provider& provider = providers_[place_of(issuer)];
+  const Provider& provider = providers_[provider_index(issuer)];
   const bool is_believed = provider.keys && (provider.expires_ms == never ||
                                              now_ms < provider.expires_ms + limits_.grace_ms);
   return is_believed ? provider.keys->find(key_id, algorithm) : nullptr;
@@ -87,7 +87,7 @@ const jose::PublicKey* Providers::find(const Issuer& issuer,
 
 KeyLookup Providers::look_up(const Issuer& issuer, const std::optional<std::string>& key_id,
                              Algorithm algorithm, std::uint64_t now_ms) {
-  Provider& provider = providers_[place_of(issuer)];
+  Provider& provider = providers_[provider_index(issuer)];
   const bool is_known = find(issuer, key_id, algorithm, now_ms) != nullptr;
   if (provider.issuer.is_pinned()) return is_known ? KeyLookup::known : KeyLookup::unknown;
 
@@ -128,13 +128,13 @@ Status Providers::take(const Result<Documents>& answer, std::uint64_t now_ms,
     return fail(Code::provider_unavailable,
                 "issuer " + provider.issuer.name + ": " + keys.error().message);
   }
-  const std::uint64_t life_ms =
+  const std::uint64_t keys_lifetime_ms =
       answer->max_age_s
           ? std::clamp(std::min(*answer->max_age_s, limits_.max_lifetime_ms / 1000) * 1000,
                        limits_.min_lifetime_ms, limits_.max_lifetime_ms)
           : limits_.default_lifetime_ms;
   provider.keys = *std::move(keys);
-  provider.expires_ms = now_ms + life_ms;
+  provider.expires_ms = now_ms + keys_lifetime_ms;
   provider.failures = 0;
   provider.paused_until_ms = 0;
   return Done{};
@@ -149,7 +149,7 @@ const Providers::Provider* Providers::same_location(const Issuer& issuer) const 
   return found == providers_.end() ? nullptr : &*found;
 }
 
-std::size_t Providers::place_of(const Issuer& issuer) const {
+std::size_t Providers::provider_index(const Issuer& issuer) const {
   const auto found = std::ranges::find_if(
       providers_, [&](const Provider& provider) { return provider.issuer.name == issuer.name; });
   QUORATE_INVARIANT(found != providers_.end());  // issuer_of() gave it

@@ -149,7 +149,7 @@ class Providers {
   };
 
   const Provider* same_location(const Issuer& issuer) const;
-  std::size_t place_of(const Issuer& issuer) const;
+  std::size_t provider_index(const Issuer& issuer) const;
   bool is_under_way(const Provider& provider, std::uint64_t now_ms) const;
   void start_fetch(Provider& provider, std::uint64_t now_ms);
   Status take(const Result<Documents>& answer, std::uint64_t now_ms, Provider& provider) const;

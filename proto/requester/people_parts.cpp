@@ -80,7 +80,7 @@ json updated_part(const json& before, Entries& entries, std::size_t max_size) {
 }
 
 // New entries go into empty parts, so that no other entry is stored again.
-void place_entries(Entries entries, std::vector<json>& bodies, std::size_t max_size) {
+void distribute_entries(Entries entries, std::vector<json>& bodies, std::size_t max_size) {
   const json empty = empty_part();
   std::size_t index = 0;
   std::size_t size = max_size;
@@ -131,7 +131,7 @@ PeopleChange plan_change(const std::string& whole, std::span<const std::string> 
   Entries entries = take_entries(bodies.emplace_back(json_or_null(whole)));
   for (std::size_t i = 1; i < stored.size(); ++i)
     bodies.push_back(updated_part(stored[i].body, entries, 2 * size));
-  place_entries(std::move(entries), bodies, size);
+  distribute_entries(std::move(entries), bodies, size);
 
   std::vector<std::string_view> earlier(replaced.begin(), replaced.end());
   if (stored.empty()) earlier.insert(earlier.end(), in_force.begin(), in_force.end());
@@ -180,7 +180,7 @@ std::optional<std::vector<std::string>> plan_addition(const std::string& added,
   std::vector<json> bodies;
   Entries entries = take_entries(bodies.emplace_back(json_or_null(added)));
   std::erase_if(entries, [](const auto& entry) { return entry.first.first != "persons"; });
-  place_entries(std::move(entries), bodies, size);
+  distribute_entries(std::move(entries), bodies, size);
   const std::uint64_t sum = last["sum"];
   std::vector<std::string> parts;
   for (std::size_t i = 1; i < bodies.size(); ++i) {

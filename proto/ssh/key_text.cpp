@@ -81,9 +81,10 @@ Result<std::string> find_line(std::string_view text) {
   if (lines.empty()) return no_key("there is nothing in it");
   std::optional<KeyLineFields> found;
   for (const std::string_view line : lines) {
-    const std::optional<KeyLineFields> words = key_in(line);
-    if (words && found) return no_key("there are several keys in it: keep the one that is meant");
-    if (words) found = words;
+    const std::optional<KeyLineFields> line_fields = key_in(line);
+    if (line_fields && found)
+      return no_key("there are several keys in it: keep the one that is meant");
+    if (line_fields) found = line_fields;
   }
   if (!found) {
     return no_key(

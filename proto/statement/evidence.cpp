@@ -143,7 +143,7 @@ Status validate_tokens(const Gathered& gathered, std::string_view nonce, const T
     const bool is_ascii = std::all_of(token.text.begin(), token.text.end(),
                                       [](char c) { return c > 0x20 && c < 0x7f; });
     if (!is_ascii) return fail(Code::token_invalid, "a token must be ASCII without spaces");
-    QUORATE_TRY(TokenFacts facts, tokens.judge(token.text, nonce));
+    QUORATE_TRY(TokenFacts facts, tokens.validate_token(token.text, nonce));
     std::string person = facts.person;
     requesters.push_back(
         {token.evidence, std::move(person), std::nullopt, std::nullopt, std::move(facts)});
@@ -168,7 +168,8 @@ Status check_bindings(const std::vector<Approver>& approvers, const Request& req
 
 }  // namespace
 
-Result<TokenFacts> NoTokens::judge(std::string_view /*token*/, std::string_view /*nonce*/) const {
+Result<TokenFacts> NoTokens::validate_token(std::string_view /*token*/,
+                                            std::string_view /*nonce*/) const {
   return fail(Code::token_issuer,
               "the request has an ID token, but no identity provider is configured here");
 }

@@ -62,13 +62,14 @@ class Tokens {
   // Whom the token names, or the code with which it is refused (210 to 216). `nonce` is what its
   // claim of that name must be, or statement::token_audience() of it what its `aud` must have.
   // Besides, `provider_pending`: judge again when the provider's keys have come.
-  virtual Result<TokenFacts> judge(std::string_view token, std::string_view nonce) const = 0;
+  virtual Result<TokenFacts> validate_token(std::string_view token,
+                                            std::string_view nonce) const = 0;
 };
 
 // A caller without identity providers: no issuer is known to it.
 class NoTokens final : public Tokens {
  public:
-  Result<TokenFacts> judge(std::string_view token, std::string_view nonce) const override;
+  Result<TokenFacts> validate_token(std::string_view token, std::string_view nonce) const override;
 };
 
 struct Requester {

@@ -93,7 +93,7 @@ std::size_t Entries::count_certificates(const RootId& root_id, std::uint64_t aft
 }
 
 std::uint64_t until_on_list(std::uint64_t until, std::uint64_t issued) {
-  return std::min(until, issued + longest_entry_life_s);
+  return std::min(until, issued + max_entry_lifetime_s);
 }
 
 bool is_certificate_entry(const RevocationEntry& entry) {

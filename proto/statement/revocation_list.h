@@ -17,10 +17,10 @@
 
 namespace quorate::statement {
 
-inline constexpr std::uint64_t longest_list_life_s =
+inline constexpr std::uint64_t max_list_lifetime_s =
     std::uint64_t{7} * 24 * 60 * 60;  // next_update - issued
 
-inline constexpr std::uint64_t longest_entry_life_s =
+inline constexpr std::uint64_t max_entry_lifetime_s =
     std::uint64_t{3653} * 24 * 60 * 60;  // until - issued: ten years
 
 // A list says when it was asked for. Nodes and requesters have it some time after that, and for so

@@ -152,7 +152,7 @@ Status check_time(const Statement& statement, std::uint64_t now_s) {
 }
 
 Status check_lifetime(const Statement& statement) {
-  if (statement.not_after - statement.not_before > longest_life_s) {
+  if (statement.not_after - statement.not_before > max_request_lifetime_s) {
     return fail(Code::life, "a request may be valid for at most seven days");
   }
   return Done{};

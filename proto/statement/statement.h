@@ -213,7 +213,7 @@ inline constexpr std::size_t largest_statement = std::size_t{768} * 1024;
 std::size_t size_limit(std::uint8_t kind);
 
 using text::last_second;
-inline constexpr std::uint64_t longest_life_s =
+inline constexpr std::uint64_t max_request_lifetime_s =
     std::uint64_t{7} * 24 * 60 * 60;  // not_after - not_before
 // How long before not_before a certificate may begin.
 inline constexpr std::uint64_t max_backdating_s = 300;

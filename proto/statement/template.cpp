@@ -8,9 +8,9 @@ namespace {
 
 struct NamedPlaceholder {
   std::string_view name;
-  Template::Placeholder place;
+  Template::Placeholder placeholder;
 };
-constexpr std::array<NamedPlaceholder, 6> places = {
+constexpr std::array<NamedPlaceholder, 6> named_placeholders = {
     {{"person", Template::Placeholder::person},
      {"account", Template::Placeholder::own_account},
      {"oidc.sub", Template::Placeholder::subject},
@@ -18,9 +18,9 @@ constexpr std::array<NamedPlaceholder, 6> places = {
      {"oidc.email.local", Template::Placeholder::email_local},
      {"oidc.account", Template::Placeholder::account}}};
 
-std::optional<Template::Placeholder> place_of(std::string_view name) {
-  for (const NamedPlaceholder& entry : places) {
-    if (entry.name == name) return entry.place;
+std::optional<Template::Placeholder> placeholder_named(std::string_view name) {
+  for (const NamedPlaceholder& entry : named_placeholders) {
+    if (entry.name == name) return entry.placeholder;
   }
   return std::nullopt;
 }
@@ -50,8 +50,8 @@ std::optional<Template> Template::parse(std::string_view text) {
     } else {
       const std::size_t close = text.find('}', open);
       if (text[open] != '{' || close == std::string_view::npos) return std::nullopt;
-      piece.place = place_of(text.substr(open + 1, close - open - 1));
-      if (!piece.place) return std::nullopt;
+      piece.placeholder = placeholder_named(text.substr(open + 1, close - open - 1));
+      if (!piece.placeholder) return std::nullopt;
       text.remove_prefix(close + 1);
     }
     out.pieces_.push_back(std::move(piece));
@@ -67,7 +67,7 @@ std::string Template::literal() const {
 
 bool Template::has(Placeholder placeholder) const {
   return std::ranges::any_of(
-      pieces_, [placeholder](const Piece& piece) { return piece.place == placeholder; });
+      pieces_, [placeholder](const Piece& piece) { return piece.placeholder == placeholder; });
 }
 
 bool Template::needs_token() const {
@@ -79,12 +79,12 @@ Result<std::string> Template::fill(const Identity& identity) const {
   std::string out;
   for (const Piece& piece : pieces_) {
     out += piece.literal;
-    if (!piece.place) continue;
-    if (*piece.place == Placeholder::person) {
+    if (!piece.placeholder) continue;
+    if (*piece.placeholder == Placeholder::person) {
       out += identity.person;
       continue;
     }
-    const Identity::Value& value = value_of(*piece.place, identity);
+    const Identity::Value& value = value_of(*piece.placeholder, identity);
     if (value.text.empty()) {
       return fail(Code::field_not_allowed,
                   "`" + text_ + "` can't be filled: " +

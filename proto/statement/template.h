@@ -40,7 +40,7 @@ class Template {
  private:
   struct Piece {
     std::string literal;  // and then
-    std::optional<Placeholder> place;
+    std::optional<Placeholder> placeholder;
   };
   std::string text_;
   std::vector<Piece> pieces_;

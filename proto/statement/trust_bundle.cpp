@@ -209,13 +209,13 @@ Status check_follows(const BundleContents& next, const BundleContents& before,
   return Done{};
 }
 
-Status check_update(const BundleContents& judge, ByteView payload,
+Status check_update(const BundleContents& authority_bundle, ByteView payload,
                     std::span<const Bytes> signatures) {
   const Bytes message = pae(bundle_type, payload);
   std::set<std::string> vouched;
   std::string names;
-  for (const std::string& name : judge.update.names()) {
-    const TrustRoot* root = judge.find(name);
+  for (const std::string& name : authority_bundle.update.names()) {
+    const TrustRoot* root = authority_bundle.find(name);
     QUORATE_INVARIANT(root != nullptr);  // parse_bundle() looked
     const bool has_vouched = std::ranges::any_of(signatures, [&](const Bytes& signature) {
       return root->check_signature(message, signature).has_value();
@@ -224,9 +224,9 @@ Status check_update(const BundleContents& judge, ByteView payload,
     vouched.insert(name);
     names += names.empty() ? name : ", " + name;
   }
-  if (judge.update.is_met(vouched)) return Done{};
+  if (authority_bundle.update.is_met(vouched)) return Done{};
   return fail(Code::signature_invalid,
-              "the update rule of version " + std::to_string(judge.version) +
+              "the update rule of version " + std::to_string(authority_bundle.version) +
                   " is not met; signed by " + (names.empty() ? "none of its roots" : names));
 }
 

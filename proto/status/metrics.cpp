@@ -31,34 +31,34 @@ void add_roots(MetricsWriter& writer, const std::vector<Root>& roots) {
   writer.begin("quorate_root_spare_nodes", MetricType::gauge,
                "How many more members may fail before the root can't sign; below 0: it can't");
   for (const Root& root : roots) {
-    if (root.usable && root.life.is_in_use()) {
+    if (root.usable && root.lifecycle.is_in_use()) {
       writer.gauge({{"root", root.name}}, static_cast<double>(root.spare()));
     }
   }
   writer.begin("quorate_root_share_usable", MetricType::gauge,
                "Whether this node can sign with its share of the root");
   for (const Root& root : roots) {
-    if (!root.usable && root.life.is_in_use())
+    if (!root.usable && root.lifecycle.is_in_use())
       writer.gauge({{"root", root.name}}, truth(root.missing.empty()));
   }
   writer.begin("quorate_root_redundancy", MetricType::gauge,
                "How many members of the root may fail: their number less the threshold");
   for (const Root& root : roots) {
-    if (!root.usable && root.life.is_in_use())
+    if (!root.usable && root.lifecycle.is_in_use())
       writer.gauge({{"root", root.name}}, root.members - root.threshold);
   }
   writer.begin("quorate_handover_pending", MetricType::gauge,
                "Whether a member signs nothing until it has had the hand-over of a reshare");
   for (const Root& root : roots) {
-    const auto waiting =
-        std::ranges::count(root.life.notices, wire::RootState::handover_pending, &Notice::code);
-    if (root.life.is_in_use()) writer.gauge({{"root", root.name}}, truth(waiting > 0));
+    const auto waiting = std::ranges::count(root.lifecycle.notices,
+                                            wire::RootState::handover_pending, &Notice::code);
+    if (root.lifecycle.is_in_use()) writer.gauge({{"root", root.name}}, truth(waiting > 0));
   }
   writer.begin("quorate_root_reshares_left", MetricType::gauge,
                "How many reshares or repairs an RSA root has left at least");
   for (const Root& root : roots) {
-    if (root.life.reshares_left)
-      writer.gauge({{"root", root.name}}, static_cast<double>(*root.life.reshares_left));
+    if (root.lifecycle.reshares_left)
+      writer.gauge({{"root", root.name}}, static_cast<double>(*root.lifecycle.reshares_left));
   }
 }
 
@@ -67,14 +67,14 @@ void add_lifecycles(MetricsWriter& writer, const std::vector<Root>& roots) {
                "1, with the root's state and whether it was imported");
   for (const Root& root : roots) {
     writer.gauge({{"root", root.name},
-                  {"state", name(root.life.state)},
-                  {"imported", root.life.is_imported ? "true" : "false"}},
+                  {"state", name(root.lifecycle.state)},
+                  {"imported", root.lifecycle.is_imported ? "true" : "false"}},
                  1);
   }
   const auto where_known = [&](std::uint64_t Lifecycle::* value) {
     for (const Root& root : roots) {
-      if (!root.life.is_in_use() || root.life.*value == 0) continue;
-      writer.gauge({{"root", root.name}}, static_cast<double>(root.life.*value));
+      if (!root.lifecycle.is_in_use() || root.lifecycle.*value == 0) continue;
+      writer.gauge({{"root", root.name}}, static_cast<double>(root.lifecycle.*value));
     }
   };
   writer.begin("quorate_root_epoch", MetricType::gauge, "The epoch of the root's shares");
@@ -91,7 +91,7 @@ void add_lifecycles(MetricsWriter& writer, const std::vector<Root>& roots) {
   writer.begin("quorate_root_missing_from_refresh", MetricType::gauge,
                "1 for each member that would hold a refresh up");
   for (const Root& root : roots) {
-    for (const Missing& missing : root.life.missing_from_refresh) {
+    for (const Missing& missing : root.lifecycle.missing_from_refresh) {
       writer.gauge({{"root", root.name}, {"node", missing.node}}, 1);
     }
   }
@@ -99,7 +99,8 @@ void add_lifecycles(MetricsWriter& writer, const std::vector<Root>& roots) {
                "1 for each notice about the root, by its stable code");
   for (const Root& root : roots) {
     std::set<std::pair<std::string, std::string>> once;
-    for (const Notice& notice : root.life.notices) once.emplace(notice.code.text(), notice.node);
+    for (const Notice& notice : root.lifecycle.notices)
+      once.emplace(notice.code.text(), notice.node);
     for (const auto& [code, node] : once) {
       writer.gauge({{"root", root.name}, {"code", code}, {"node", node}}, 1);
     }

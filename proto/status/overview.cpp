@@ -35,7 +35,7 @@ std::vector<Problem> shortages_of(const std::vector<Root>& roots,
                                   const std::function<bool(const Root&)>& is_meant) {
   std::map<std::int64_t, std::vector<std::string>> by_spare;
   for (const Root& root : roots) {
-    if (root.life.is_in_use() && root.usable && root.spare() <= 0 && is_meant(root))
+    if (root.lifecycle.is_in_use() && root.usable && root.spare() <= 0 && is_meant(root))
       by_spare[root.spare()].push_back(root.name);
   }
   std::vector<Problem> found;
@@ -61,7 +61,7 @@ Problem outage_of(const Node& node, const std::vector<Root>& roots) {
   for (const Problem& effect :
        shortages_of(roots, [&](const Root& root) { return lacks(root, node); })) {
     outage.weight = std::min(outage.weight, effect.weight);
-    outage.words += std::exchange(joint, "; ") + effect.words;
+    outage.message += std::exchange(joint, "; ") + effect.message;
   }
   return outage;
 }
@@ -73,13 +73,13 @@ Weight weight_of(const wire::HealthFault& fault) {
   return fault.refuses || locks_out ? Weight::broken : Weight::worn;
 }
 
-void judge(const std::vector<Root>& roots, const std::vector<Node>& nodes,
-           std::vector<Problem>& found) {
+void find_problems(const std::vector<Root>& roots, const std::vector<Node>& nodes,
+                   std::vector<Problem>& found) {
   std::vector<Problem> problems;
   std::vector<std::vector<std::string>> names;  // for each of `problems`
   const auto add_problem = [&](const Root& root, Weight weight, const std::string& message) {
     const auto index = static_cast<std::size_t>(
-        std::ranges::find(problems, message, &Problem::words) - problems.begin());
+        std::ranges::find(problems, message, &Problem::message) - problems.begin());
     if (index == problems.size()) {
       problems.push_back({weight, message});
       names.emplace_back();
@@ -87,19 +87,19 @@ void judge(const std::vector<Root>& roots, const std::vector<Node>& nodes,
     names[index].push_back(root.name);
   };
   for (const Root& root : roots) {
-    for (const Notice& notice : root.life.notices) {
-      if (notice.weight != Weight::note) add_problem(root, notice.weight, notice.words);
+    for (const Notice& notice : root.lifecycle.notices) {
+      if (notice.weight != Weight::note) add_problem(root, notice.weight, notice.message);
     }
-    if (!root.life.is_in_use() || root.usable) continue;
+    if (!root.lifecycle.is_in_use() || root.usable) continue;
     for (const Missing& missing : root.missing) {
-      if (std::ranges::count(root.life.notices, Notice::AnyCode::from_text(missing.why),
+      if (std::ranges::count(root.lifecycle.notices, Notice::AnyCode::from_text(missing.why),
                              &Notice::code) > 0)
         continue;
       if (!is_reported_for_node(missing, nodes)) add_problem(root, Weight::broken, missing.why);
     }
   }
   for (std::size_t i = 0; i < problems.size(); ++i)
-    found.push_back({problems[i].weight, format_roots(names[i]) + ": " + problems[i].words});
+    found.push_back({problems[i].weight, format_roots(names[i]) + ": " + problems[i].message});
   const auto is_unexplained = [&](const Root& root) {
     return std::ranges::none_of(
         nodes, [&](const Node& node) { return is_out_of_service(node) && lacks(root, node); });
@@ -107,7 +107,7 @@ void judge(const std::vector<Root>& roots, const std::vector<Node>& nodes,
   for (Problem& problem : shortages_of(roots, is_unexplained)) found.push_back(std::move(problem));
 }
 
-void judge(const Node& node, std::vector<Problem>& found) {
+void find_problems(const Node& node, std::vector<Problem>& found) {
   if (node.is_rewritten) {
     found.push_back(
         {Weight::broken,
@@ -119,7 +119,7 @@ void judge(const Node& node, std::vector<Problem>& found) {
   }
 }
 
-void judge(const Document& document, std::uint64_t now_s, std::vector<Problem>& found) {
+void find_problems(const Document& document, std::uint64_t now_s, std::vector<Problem>& found) {
   const std::string name =
       (document.kind == Document::Kind::bundle ? "trust bundle " : "revocation list ") +
       std::to_string(document.number);
@@ -234,9 +234,9 @@ std::vector<Problem> problems_of(const std::vector<Node>& nodes) {
   for (const Node& node : nodes) {
     for (const wire::HealthFault& fault : node.faults) {
       const auto index = static_cast<std::size_t>(
-          std::ranges::find(found, fault.words, &Problem::words) - found.begin());
+          std::ranges::find(found, fault.message, &Problem::message) - found.begin());
       if (index == found.size()) {
-        found.push_back({weight_of(fault), fault.words});
+        found.push_back({weight_of(fault), fault.message});
         names.emplace_back();
       }
       names[index].push_back(node.name);
@@ -244,7 +244,7 @@ std::vector<Problem> problems_of(const std::vector<Node>& nodes) {
   }
   for (std::size_t i = 0; i < found.size(); ++i) {
     std::ranges::sort(names[i]);
-    found[i].words = joined(names[i]) + ": " + found[i].words;
+    found[i].message = joined(names[i]) + ": " + found[i].message;
   }
   std::ranges::stable_sort(found, {}, &Problem::weight);
   return found;
@@ -259,13 +259,13 @@ std::vector<Problem> problems_of(const Overview& overview) {
   if (!overview.disk_problem.empty()) found.push_back({Weight::broken, overview.disk_problem});
   const Extras& extras = overview.extras;
   found.insert(found.end(), extras.causes.begin(), extras.causes.end());
-  judge(overview.roots, overview.nodes, found);
+  find_problems(overview.roots, overview.nodes, found);
   found.insert(found.end(), extras.problems.begin(), extras.problems.end());
   for (const Document& document : overview.documents) {
-    judge(document, overview.now_ms / 1000, found);
+    find_problems(document, overview.now_ms / 1000, found);
   }
   for (const Node& node : overview.nodes) {
-    judge(node, found);
+    find_problems(node, found);
     for (const Unaccepted& unaccepted : node.unaccepted)
       found.push_back({Weight::worn, formatted(unaccepted, overview.now_ms / 1000)});
   }

@@ -104,7 +104,7 @@ struct Notice {
   Weight weight;
   AnyCode code;
   std::string node;  // whom it is about, if it is one
-  std::string words;
+  std::string message;
 };
 
 // The newest certificate that a node signed for a server or an issuing CA.
@@ -155,7 +155,7 @@ struct Root {
   // How many members can sign now; a node knows of itself alone, and leaves it out.
   std::optional<std::uint32_t> usable;
   std::vector<Missing> missing;  // the others
-  Lifecycle life{};
+  Lifecycle lifecycle{};
   std::vector<Issued> issued{};  // what ends first stands first
 
   // How many spare nodes it has. Below 0: that many members are missing.
@@ -230,7 +230,7 @@ using ValidationCounts = std::map<std::pair<std::string, std::string>, std::uint
 // What somebody should do something about, in words.
 struct Problem {
   Weight weight;
-  std::string words;
+  std::string message;
 };
 
 // A metric that only one program has.

@@ -40,8 +40,10 @@ class Html {
   }
   // As text or as the value of an attribute in double quotes. What is not printable ASCII is shown
   // as a question mark.
-  Html& say(std::string_view text);
-  Html& say(std::unsigned_integral auto number) { return say(std::to_string(number)); }
+  Html& add_escaped(std::string_view text);
+  Html& add_escaped(std::unsigned_integral auto number) {
+    return add_escaped(std::to_string(number));
+  }
 
   const std::string& text() const { return text_; }
 
@@ -75,7 +77,7 @@ std::string day_of(std::uint64_t time_ms) {
 }
 
 bool signs_nothing(const std::vector<Root>& roots) {
-  const auto is_in_use = [](const Root& root) { return root.life.is_in_use(); };
+  const auto is_in_use = [](const Root& root) { return root.lifecycle.is_in_use(); };
   return std::ranges::any_of(roots, is_in_use) &&
          std::ranges::none_of(
              roots, [&](const Root& root) { return is_in_use(root) && root.spare() >= 0; });
@@ -94,14 +96,14 @@ Html state_of(const Overview& overview, const std::vector<Problem>& problems) {
   out.add(problems.front().weight <= Weight::broken ? Markup("<div class=\"state bad\">")
                                                     : Markup("<div class=\"state worn\">"));
   if (!overview.is_partial && signs_nothing(overview.roots)) {
-    out.add("<p><strong>").say(outage_headline(overview.nodes));
+    out.add("<p><strong>").add_escaped(outage_headline(overview.nodes));
     out.add("</strong> <code>quorate doctor</code> says who should do what.</p>");
   }
   out.add("<ul>");
   for (const Problem& problem : problems) {
     out.add(problem.weight <= Weight::broken ? Markup("<li class=\"bad\">")
                                              : Markup("<li class=\"worn\">"));
-    out.say(problem.words).add("</li>");
+    out.add_escaped(problem.message).add("</li>");
   }
   return out.add("</ul></div>");
 }
@@ -117,24 +119,26 @@ Html pips(const Root& root, std::uint32_t usable) {
   return out.add("</div>");
 }
 
-Html words_of(const Root& root) {
+Html root_state_html(const Root& root) {
   Html out;
-  if (!root.life.is_in_use()) return out.say(formatted(root.life.state));
+  if (!root.lifecycle.is_in_use()) return out.add_escaped(formatted(root.lifecycle.state));
   if (!root.usable) {
     return out.add(root.missing.empty() ? Markup("this node signs")
                                         : Markup("this node does not sign"));
   }
   const std::int64_t spare = root.spare();
   if (spare < 0) {
-    return out.add("can't sign: ").say(static_cast<std::uint64_t>(-spare)).add(" more needed");
+    return out.add("can't sign: ")
+        .add_escaped(static_cast<std::uint64_t>(-spare))
+        .add(" more needed");
   }
   if (spare == 0) return out.add("signs, but has no spare node");
-  return out.say(static_cast<std::uint64_t>(spare))
+  return out.add_escaped(static_cast<std::uint64_t>(spare))
       .add(spare == 1 ? Markup(" spare node") : Markup(" spare nodes"));
 }
 
 Markup mood_of(const Root& root) {
-  if (!root.life.is_in_use()) return "quiet";
+  if (!root.lifecycle.is_in_use()) return "quiet";
   if (!root.usable) return root.missing.empty() ? Markup("good") : Markup("bad");
   if (root.spare() < 0) return "bad";
   return root.spare() == 0 ? Markup("worn") : Markup("good");
@@ -143,17 +147,18 @@ Markup mood_of(const Root& root) {
 Html certificates_of(const Root& root, std::uint64_t now_s) {
   constexpr std::size_t max_shown = 5;
   Html out;
-  if (root.life.certificate_until_s > now_s)
+  if (root.lifecycle.certificate_until_s > now_s)
     out.add("<p class=\"quiet\">its certificate is good for ")
-        .say(format_span(root.life.certificate_until_s - now_s))
+        .add_escaped(format_span(root.lifecycle.certificate_until_s - now_s))
         .add("</p>");
   if (root.issued.empty()) return out;
   out.add("<p class=\"quiet\">next to expire, unless other nodes renewed them:</p>");
   for (std::size_t i = 0; i < std::min(root.issued.size(), max_shown); ++i) {
     const Issued& issued = root.issued[i];
     out.add("<p>")
-        .say(issued.name)
-        .say(issued.until_s > now_s ? " in " + format_span(issued.until_s - now_s) : " has expired")
+        .add_escaped(issued.name)
+        .add_escaped(issued.until_s > now_s ? " in " + format_span(issued.until_s - now_s)
+                                            : " has expired")
         .add("</p>");
   }
   return out;
@@ -175,27 +180,27 @@ Html roots_of(const Overview& overview) {
       "class=\"panel\"><table><thead><tr><th>root</th><th>state</th><th>members</th><th>details</"
       "th></tr></thead><tbody>");
   for (const Root& root : overview.roots) {
-    out.add("<tr><th scope=\"row\">").say(root.name).add("<p class=\"quiet\">");
-    out.say(root.purpose).add("</p></th><td class=\"").add(mood_of(root)).add("\">");
-    if (root.usable && root.life.is_in_use()) out.add(pips(root, *root.usable));
-    out.add("<p>").add(words_of(root)).add("</p></td><td><p class=\"quiet\">any ");
-    out.say(root.threshold).add(" of ").say(root.members).add(" sign</p>");
+    out.add("<tr><th scope=\"row\">").add_escaped(root.name).add("<p class=\"quiet\">");
+    out.add_escaped(root.purpose).add("</p></th><td class=\"").add(mood_of(root)).add("\">");
+    if (root.usable && root.lifecycle.is_in_use()) out.add(pips(root, *root.usable));
+    out.add("<p>").add(root_state_html(root)).add("</p></td><td><p class=\"quiet\">any ");
+    out.add_escaped(root.threshold).add(" of ").add_escaped(root.members).add(" sign</p>");
     for (const Missing& missing : root.missing) {
-      if (!root.life.is_in_use()) break;
-      out.add("<p class=\"quiet\">without ").say(missing.node);
-      if (!is_reported_for_node(missing, overview.nodes)) out.add(": ").say(missing.why);
+      if (!root.lifecycle.is_in_use()) break;
+      out.add("<p class=\"quiet\">without ").add_escaped(missing.node);
+      if (!is_reported_for_node(missing, overview.nodes)) out.add(": ").add_escaped(missing.why);
       out.add("</p>");
     }
     out.add("</td><td>");
-    if (root.life.epoch != 0) {
+    if (root.lifecycle.epoch != 0) {
       out.add("<p class=\"quiet\">")
-          .say(format_shares(root.life, overview.now_ms / 1000))
+          .add_escaped(format_shares(root.lifecycle, overview.now_ms / 1000))
           .add("</p>");
     }
     out.add(certificates_of(root, overview.now_ms / 1000));
-    for (const Notice& notice : root.life.notices) {
+    for (const Notice& notice : root.lifecycle.notices) {
       if (notice.weight != Weight::note) continue;
-      out.add("<p class=\"note\">").say(notice.words).add("</p>");
+      out.add("<p class=\"note\">").add_escaped(notice.message).add("</p>");
     }
     out.add("</td></tr>");
   }
@@ -204,15 +209,18 @@ Html roots_of(const Overview& overview) {
 
 Html ledger_of(const Ledger& ledger) {
   Html out;
-  out.add("<dt>ledger</dt><dd>").say(ledger.records).add(" records <code class=\"quiet\">");
-  out.say(std::string_view(ledger.root).substr(0, shown_digits)).add("</code></dd>");
+  out.add("<dt>ledger</dt><dd>").add_escaped(ledger.records).add(" records <code class=\"quiet\">");
+  out.add_escaped(std::string_view(ledger.root).substr(0, shown_digits)).add("</code></dd>");
   if (ledger.cosigners.empty()) return out;
   out.add("<dt>cosigned</dt><dd>");
   bool is_first = true;
   for (const Cosigner& cosigner : ledger.cosigners) {
     if (!is_first) out.add(", ");
     is_first = false;
-    out.say(cosigner.node).add(" <span class=\"quiet\">at ").say(cosigner.records).add("</span>");
+    out.add_escaped(cosigner.node)
+        .add(" <span class=\"quiet\">at ")
+        .add_escaped(cosigner.records)
+        .add("</span>");
   }
   return out.add("</dd>");
 }
@@ -222,9 +230,10 @@ Html replica_facts(const std::vector<wire::ReplicaHealth>& replicas) {
   if (replicas.empty()) return out;
   out.add("<dt>replicas</dt><dd class=\"");
   out.add(std::ranges::all_of(replicas, is_serving) ? Markup("good") : Markup("worn")).add("\">");
-  out.say(format_replicas(replicas)).add("</dd>");
+  out.add_escaped(format_replicas(replicas)).add("</dd>");
   const auto self = std::ranges::find_if(replicas, &wire::ReplicaHealth::is_self);
-  if (self != replicas.end()) out.add("<dt>answered by</dt><dd>").say(self->name).add("</dd>");
+  if (self != replicas.end())
+    out.add("<dt>answered by</dt><dd>").add_escaped(self->name).add("</dd>");
   return out;
 }
 
@@ -235,19 +244,23 @@ Html nodes_of(const Overview& overview) {
   for (const Node& node : overview.nodes) {
     const bool is_well = node.is_reachable && node.has_custody() && node.problem.empty() &&
                          wire::refusing(node.faults, "") == nullptr;
-    out.add("<li><div class=\"top\"><h3>").say(node.name).add("</h3><span class=\"");
+    out.add("<li><div class=\"top\"><h3>").add_escaped(node.name).add("</h3><span class=\"");
     out.add(is_well ? Markup("good") : Markup("bad")).add("\">");
     out.add(node.is_reachable ? Markup("answers") : Markup("does not answer"));
-    out.add("</span></div><dl class=\"facts\"><dt>operator</dt><dd>").say(node.operator_name);
+    out.add("</span></div><dl class=\"facts\"><dt>operator</dt><dd>")
+        .add_escaped(node.operator_name);
     out.add("</dd>");
     if (node.is_reachable) {
-      out.add("<dt>keys</dt><dd>").say(node.custody).add(": ").say(node.custody_state);
-      out.add("</dd><dt>version</dt><dd>").say(node.version).add("</dd>");
+      out.add("<dt>keys</dt><dd>")
+          .add_escaped(node.custody)
+          .add(": ")
+          .add_escaped(node.custody_state);
+      out.add("</dd><dt>version</dt><dd>").add_escaped(node.version).add("</dd>");
     }
     if (node.ledger) out.add(ledger_of(*node.ledger));
     out.add(replica_facts(node.replicas));
     out.add("</dl>");
-    if (!node.problem.empty()) out.add("<p class=\"bad\">").say(node.problem).add("</p>");
+    if (!node.problem.empty()) out.add("<p class=\"bad\">").add_escaped(node.problem).add("</p>");
     out.add("</li>");
   }
   return out.add("</ul>");
@@ -255,9 +268,9 @@ Html nodes_of(const Overview& overview) {
 
 Html end_of(std::uint64_t until_s, std::uint64_t now_s) {
   Html out;
-  if (until_s > now_s) return out.add(", good for ").say(format_span(until_s - now_s));
+  if (until_s > now_s) return out.add(", good for ").add_escaped(format_span(until_s - now_s));
   out.add(", <span class=\"bad\">out of date for ");
-  return out.say(format_span(now_s - until_s)).add("</span>");
+  return out.add_escaped(format_span(now_s - until_s)).add("</span>");
 }
 
 // A gateway has documents, a node its own bundle and lists.
@@ -270,15 +283,18 @@ Html documents_of(const Overview& overview) {
   for (const Document& document : overview.documents) {
     out.add(document.kind == Document::Kind::bundle ? Markup("<dt>trust bundle</dt><dd>")
                                                     : Markup("<dt>revocation list</dt><dd>"));
-    out.say(document.number).add(end_of(document.until_s, now_s)).add("</dd>");
+    out.add_escaped(document.number).add(end_of(document.until_s, now_s)).add("</dd>");
   }
   if (own.bundle_version != 0) {
-    out.add("<dt>trust bundle</dt><dd>").say(own.bundle_version);
+    out.add("<dt>trust bundle</dt><dd>").add_escaped(own.bundle_version);
     out.add(end_of(own.bundle_expires, now_s)).add("</dd>");
   }
   for (const wire::ListHealth& list : own.lists) {
-    out.add("<dt>revocation list</dt><dd>").say(list.number).add(" of ").say(list.root);
-    out.add(", ").say((list.bytes + 1023) / 1024).add(" KiB");
+    out.add("<dt>revocation list</dt><dd>")
+        .add_escaped(list.number)
+        .add(" of ")
+        .add_escaped(list.root);
+    out.add(", ").add_escaped((list.bytes + 1023) / 1024).add(" KiB");
     out.add(end_of(list.next_update, now_s)).add("</dd>");
   }
   return out.add("</dl>");
@@ -287,9 +303,9 @@ Html documents_of(const Overview& overview) {
 Html extras_of(const Extras& extras) {
   Html out;
   if (extras.facts.empty()) return out;
-  out.add("<h2>").say(extras.title).add("</h2><dl class=\"panel facts\">");
+  out.add("<h2>").add_escaped(extras.title).add("</h2><dl class=\"panel facts\">");
   for (const auto& [label, value] : extras.facts)
-    out.add("<dt>").say(label).add("</dt><dd>").say(value).add("</dd>");
+    out.add("<dt>").add_escaped(label).add("</dt><dd>").add_escaped(value).add("</dd>");
   return out.add("</dl>");
 }
 
@@ -311,8 +327,8 @@ Html chart_of(const Overview& overview) {
     if (count == 0) return;
     const std::uint64_t tall = std::max<std::uint64_t>(count * height / max_count, 2);
     const std::uint64_t top = height - std::min(height, above * height / max_count + tall);
-    out.add("<rect class=\"").add(kind).add("\" x=\"").say(index * step + 1).add("\" y=\"");
-    out.say(top).add("\" width=\"8\" height=\"").say(tall).add("\"/>");
+    out.add("<rect class=\"").add(kind).add("\" x=\"").add_escaped(index * step + 1).add("\" y=\"");
+    out.add_escaped(top).add("\" width=\"8\" height=\"").add_escaped(tall).add("\"/>");
   };
   for (std::size_t i = 0; i < minutes.size(); ++i) {
     bar("yes", i, 0, minutes[i].allowed);
@@ -331,19 +347,27 @@ Html decisions_of(const Overview& overview) {
     hour.allowed += minute.allowed;
     hour.refused += minute.refused;
   }
-  out.add("<span><strong class=\"good\">").say(hour.allowed).add("</strong> allowed</span>");
-  out.add("<span><strong class=\"bad\">").say(hour.refused).add("</strong> not allowed</span>");
+  out.add("<span><strong class=\"good\">")
+      .add_escaped(hour.allowed)
+      .add("</strong> allowed</span>");
+  out.add("<span><strong class=\"bad\">")
+      .add_escaped(hour.refused)
+      .add("</strong> not allowed</span>");
   out.add("</div>").add(chart_of(overview)).add("</div>");
   if (tally.recent().empty()) return out;
   out.add("<h2>Newest decisions</h2><ol class=\"panel rows\">");
   for (const Decision& decision : tally.recent()) {
     const bool is_allowed = decision.outcome == Outcome::allowed;
     out.add("<li><span class=\"quiet\">")
-        .say(clock_of(decision.time_ms))
+        .add_escaped(clock_of(decision.time_ms))
         .add("</span><span class=\"");
-    out.add(is_allowed ? Markup("good") : Markup("bad")).add("\">").say(name(decision.outcome));
-    out.add("</span><span><code>").say(decision.code).add("</code></span><span class=\"quiet\">");
-    out.say(decision.about).add("</span></li>");
+    out.add(is_allowed ? Markup("good") : Markup("bad"))
+        .add("\">")
+        .add_escaped(name(decision.outcome));
+    out.add("</span><span><code>")
+        .add_escaped(decision.code)
+        .add("</code></span><span class=\"quiet\">");
+    out.add_escaped(decision.about).add("</span></li>");
   }
   return out.add("</ol>");
 }
@@ -351,7 +375,7 @@ Html decisions_of(const Overview& overview) {
 Html people_of(Markup role, const std::vector<std::string>& names) {
   Html out;
   if (names.empty()) return out;
-  return out.add("<dt>").add(role).add("</dt><dd>").say(joined(names)).add("</dd>");
+  return out.add("<dt>").add(role).add("</dt><dd>").add_escaped(joined(names)).add("</dd>");
 }
 
 Html waiting_of(const Overview& overview) {
@@ -363,18 +387,18 @@ Html waiting_of(const Overview& overview) {
   for (std::size_t i = 0; i < std::min(overview.waiting.size(), max_shown); ++i) {
     const Waiting& waiting = overview.waiting[i];
     out.add("<li><div class=\"top\"><h3>");
-    out.say(waiting.requester.empty() ? "Somebody" : waiting.requester);
+    out.add_escaped(waiting.requester.empty() ? "Somebody" : waiting.requester);
     out.add(" asks</h3><span class=\"worn left\">");
-    out.say(format_span(waiting.until_s - std::min(now_s, waiting.until_s)));
-    out.add(" left</span></div><p>").say(waiting.about).add("</p><dl class=\"facts\">");
+    out.add_escaped(format_span(waiting.until_s - std::min(now_s, waiting.until_s)));
+    out.add(" left</span></div><p>").add_escaped(waiting.about).add("</p><dl class=\"facts\">");
     out.add(people_of("may approve", waiting.may_approve));
     out.add(people_of("approved", waiting.approved_by));
     out.add(people_of("declined", waiting.declined_by));
-    out.add("</dl><code class=\"command\">").say(waiting.command()).add("</code></li>");
+    out.add("</dl><code class=\"command\">").add_escaped(waiting.command()).add("</code></li>");
   }
   out.add("</ol>");
   if (overview.waiting.size() <= max_shown) return out;
-  out.add("<p class=\"note quiet\">").say(overview.waiting.size() - max_shown);
+  out.add("<p class=\"note quiet\">").add_escaped(overview.waiting.size() - max_shown);
   return out.add(" more: <code>quorate request list</code></p>");
 }
 
@@ -382,9 +406,10 @@ Html guests_of(const Overview& overview) {
   Html out;
   if (!overview.connections || overview.connections->guests_admitted == 0) return out;
   const Connections& counts = *overview.connections;
-  out.add("<h2>Guests</h2><dl class=\"panel facts\"><dt>connected</dt><dd>").say(counts.guests);
-  out.add("</dd><dt>since the start</dt><dd>").say(counts.guests_admitted);
-  out.add("</dd><dt>closed to make room</dt><dd>").say(counts.guests_displaced);
+  out.add("<h2>Guests</h2><dl class=\"panel facts\"><dt>connected</dt><dd>")
+      .add_escaped(counts.guests);
+  out.add("</dd><dt>since the start</dt><dd>").add_escaped(counts.guests_admitted);
+  out.add("</dd><dt>closed to make room</dt><dd>").add_escaped(counts.guests_displaced);
   return out.add("</dd></dl>");
 }
 
@@ -406,17 +431,21 @@ std::string page(const Overview& overview) {
   out.add(
       "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">"
       "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"><title>");
-  out.add(problems.empty() ? Markup("") : Markup("(!) ")).say(overview.name);
+  out.add(problems.empty() ? Markup("") : Markup("(!) ")).add_escaped(overview.name);
   out.add("</title><link rel=\"icon\" href=\"data:,\"><style>").add(style);
-  out.add("</style></head><body><main><h1>").say(overview.name).add("</h1><p class=\"quiet\">");
-  out.say(overview.about).add("</p><p class=\"quiet\">version ").say(overview.version);
+  out.add("</style></head><body><main><h1>")
+      .add_escaped(overview.name)
+      .add("</h1><p class=\"quiet\">");
+  out.add_escaped(overview.about)
+      .add("</p><p class=\"quiet\">version ")
+      .add_escaped(overview.version);
   if (overview.started_ms != 0) {
     const std::uint64_t up_ms =
         overview.now_ms > overview.started_ms ? overview.now_ms - overview.started_ms : 0;
-    out.add(", up for ").say(format_span(up_ms / 1000));
+    out.add(", up for ").add_escaped(format_span(up_ms / 1000));
   }
-  out.add(", as of ").say(day_of(overview.now_ms)).add(" ");
-  out.say(clock_of(overview.now_ms)).add(" UTC</p>").add(state_of(overview, problems));
+  out.add(", as of ").add_escaped(day_of(overview.now_ms)).add(" ");
+  out.add_escaped(clock_of(overview.now_ms)).add(" UTC</p>").add(state_of(overview, problems));
   out.add(waiting_of(overview)).add(extras_of(overview.extras));
   out.add(nodes_of(overview)).add(roots_of(overview)).add(guests_of(overview));
   out.add(documents_of(overview)).add(decisions_of(overview));
@@ -515,7 +544,7 @@ setInterval(async () => {
 }, 5000);
 )";
 
-Html& Html::say(std::string_view text) {
+Html& Html::add_escaped(std::string_view text) {
   for (const char c : text) {
     switch (c) {
       case '&': text_ += "&amp;"; break;

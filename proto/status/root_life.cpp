@@ -54,9 +54,10 @@ class LifecycleChecker {
     run_state_.epoch = record_.members.epoch;
     run_state_.is_imported = is_imported;
     run_state_.state = state();
-    if (is_imported) say(Weight::note, NoticeCode::imported, "", std::string(imported_message));
+    if (is_imported)
+      add_notice(Weight::note, NoticeCode::imported, "", std::string(imported_message));
     if (record_.origin() == ceremony::Origin::dealt)
-      say(Weight::note, NoticeCode::dealt, "", std::string(dealt_message));
+      add_notice(Weight::note, NoticeCode::dealt, "", std::string(dealt_message));
     for (const Holder& holder : holders_) inspect(holder);
     if (run_state_.state != Lifecycle::State::removed) inspect_retirements();
     if (run_state_.state != Lifecycle::State::removed &&
@@ -74,7 +75,7 @@ class LifecycleChecker {
  private:
   bool is_one_node() const { return holders_.size() == 1; }
 
-  void say(Weight weight, Notice::AnyCode code, std::string node, std::string message) {
+  void add_notice(Weight weight, Notice::AnyCode code, std::string node, std::string message) {
     run_state_.notices.push_back({weight, std::move(code), std::move(node), std::move(message)});
   }
 
@@ -93,7 +94,7 @@ class LifecycleChecker {
       };
       ++off;
       if (is_retired) ++retired;
-      if (is_retired || std::ranges::any_of(member->life.retirements, is_final)) ++for_good;
+      if (is_retired || std::ranges::any_of(member->lifecycle.retirements, is_final)) ++for_good;
     }
     if (retired > spare) return Lifecycle::State::retired;
     if (for_good > spare) return Lifecycle::State::retiring;
@@ -105,17 +106,19 @@ class LifecycleChecker {
     const std::string& node_name = holder.name;
     const std::string repair =
         "`quorate root repair " + record_.root + " --lost " + node_name + "`";
-    if (holder.life.forgotten_epoch != 0) {
-      say(Weight::alarm, NoticeCode::forgotten_epoch, node_name,
-          "AN EPOCH WAS CONFIRMED IN THE NAME OF " + node_name +
-              ", WHICH DOES NOT REMEMBER IT (epoch " + std::to_string(holder.life.forgotten_epoch) +
-              "). If its database was restored from a backup: " + repair +
-              ". If not, somebody else has its identity key: reshare without it");
+    if (holder.lifecycle.forgotten_epoch != 0) {
+      add_notice(Weight::alarm, NoticeCode::forgotten_epoch, node_name,
+                 "AN EPOCH WAS CONFIRMED IN THE NAME OF " + node_name +
+                     ", WHICH DOES NOT REMEMBER IT (epoch " +
+                     std::to_string(holder.lifecycle.forgotten_epoch) +
+                     "). If its database was restored from a backup: " + repair +
+                     ". If not, somebody else has its identity key: reshare without it");
     }
     // Who has left the epoch since, or is behind, holds no signature up by waiting.
     if (holder.state == wire::RootState::handover_pending && holder.is_member &&
         holder.record == record_) {
-      say(is_one_node() ? Weight::broken : Weight::worn, holder.state, node_name,
+      add_notice(
+          is_one_node() ? Weight::broken : Weight::worn, holder.state, node_name,
           node_name +
               " waits for the hand-over of a reshare, and signs nothing until then: `quorate "
               "root handover " +
@@ -123,15 +126,16 @@ class LifecycleChecker {
     }
     if (has_lost_share(holder)) {
       if (!holder.is_member || run_state_.state == Lifecycle::State::retired) return;
-      say(is_one_node() ? Weight::broken : Weight::worn, holder.state, node_name,
-          node_name +
-              (holder.state == wire::RootState::rolled_back
-                   ? " runs on an old copy of its database: "
-                   : " has lost its share: ") +
-              repair);
+      add_notice(is_one_node() ? Weight::broken : Weight::worn, holder.state, node_name,
+                 node_name +
+                     (holder.state == wire::RootState::rolled_back
+                          ? " runs on an old copy of its database: "
+                          : " has lost its share: ") +
+                     repair);
     } else if (!holder.is_member && holder.state != wire::RootState::removed &&
                is_newer(record_, *holder.record)) {
-      say(Weight::worn, NoticeCode::left_out_with_share, node_name,
+      add_notice(
+          Weight::worn, NoticeCode::left_out_with_share, node_name,
           node_name + " was left out, and still has its share of epoch " +
               std::to_string(holder.record->members.epoch) +
               (holder.is_older_release
@@ -139,8 +143,8 @@ class LifecycleChecker {
                    : ": it gives that up only for a reshare that its own administrators signed"));
     } else if (run_state_.state == Lifecycle::State::retired && holder.is_member &&
                holder.state == wire::RootState::active) {
-      say(Weight::note, NoticeCode::not_retired, node_name,
-          node_name + " has not retired it, and still has its share");
+      add_notice(Weight::note, NoticeCode::not_retired, node_name,
+                 node_name + " has not retired it, and still has its share");
     }
   }
 
@@ -149,8 +153,9 @@ class LifecycleChecker {
     NameSet turned_away;
     bool has_begun = false;
     for (const Holder* member : members_) {
-      turned_away.insert(member->life.turned_away.begin(), member->life.turned_away.end());
-      for (const ceremony::TakenRetirement& accepted : member->life.retirements) {
+      turned_away.insert(member->lifecycle.turned_away.begin(),
+                         member->lifecycle.turned_away.end());
+      for (const ceremony::TakenRetirement& accepted : member->lifecycle.retirements) {
         has_begun = has_begun || accepted.retirement.from <= now_s_;
         if (accepted.is_taken_back || accepted.ends <= now_s_ ||
             member->state == wire::RootState::retired)
@@ -162,26 +167,27 @@ class LifecycleChecker {
       }
     }
     for (const auto& [description, at] : nodes) {
-      say(Weight::worn, description.first, "",
-          std::string(name(description.first)) + " at " + joined(at) + description.second +
-              "; `quorate root retire " + record_.root + " --take-back` ends it");
+      add_notice(Weight::worn, description.first, "",
+                 std::string(name(description.first)) + " at " + joined(at) + description.second +
+                     "; `quorate root retire " + record_.root + " --take-back` ends it");
     }
     if (!has_begun && turned_away.empty()) return;
-    say(Weight::note, NoticeCode::turned_away, "",
-        "turned away by the last drill or retirement: " +
-            (turned_away.empty() ? "nobody" : joined(turned_away)));
+    add_notice(Weight::note, NoticeCode::turned_away, "",
+               "turned away by the last drill or retirement: " +
+                   (turned_away.empty() ? "nobody" : joined(turned_away)));
   }
 
   void inspect_releases() {
     NameSet clients;
     for (const Holder* member : members_) {
-      clients.insert(member->life.old_clients.begin(), member->life.old_clients.end());
+      clients.insert(member->lifecycle.old_clients.begin(), member->lifecycle.old_clients.end());
       if (!member->is_older_release) continue;
-      say(Weight::note, wire::FaultCode::older_release, member->name,
-          member->name + " is of an older release: upgrade it before a refresh or reshare");
+      add_notice(Weight::note, wire::FaultCode::older_release, member->name,
+                 member->name + " is of an older release: upgrade it before a refresh or reshare");
     }
     if (clients.empty()) return;
-    say(Weight::note, NoticeCode::old_clients, "",
+    add_notice(
+        Weight::note, NoticeCode::old_clients, "",
         "clients of an older release, which a new epoch would leave behind: " + joined(clients));
   }
 
@@ -189,7 +195,7 @@ class LifecycleChecker {
     std::vector<std::uint64_t> since;
     std::vector<std::uint64_t> every;
     for (const Holder* member : members_) {
-      if (member->record == record_) since.push_back(member->life.not_before);
+      if (member->record == record_) since.push_back(member->lifecycle.not_before);
       every.push_back(member->refresh_every_s);
     }
     run_state_.shares_since_s = median(since);
@@ -227,16 +233,16 @@ class LifecycleChecker {
       missing.insert(absent.node + " (" + absent.why + ")");
     const std::string missing_text = "missing from the refresh: " + joined(missing);
     if (beyond == 1 && !missing.empty())
-      say(Weight::note, NoticeCode::refresh_waits, "", missing_text);
+      add_notice(Weight::note, NoticeCode::refresh_waits, "", missing_text);
     if (beyond < 2) return;
     const std::string otherwise =
         is_one_node()
             ? "`quorate status` shows who is missing from the refresh"
             : "no member is missing: check quorate-refresh.timer, or run `quorate root refresh " +
                   record_.root + "`";
-    say(Weight::worn, NoticeCode::shares_old, "",
-        "shares are " + format_span(age_s) + " old; " +
-            (missing.empty() ? otherwise : missing_text));
+    add_notice(Weight::worn, NoticeCode::shares_old, "",
+               "shares are " + format_span(age_s) + " old; " +
+                   (missing.empty() ? otherwise : missing_text));
     if (beyond >= 3) propose_reshare();
   }
 
@@ -246,13 +252,14 @@ class LifecycleChecker {
     NameSet staying;
     NameSet leaving;
     for (const Holder* member : members_) {
-      if (!member->is_asked) return;
+      if (!member->was_queried) return;
       (member->problem.empty() && !member->is_older_release ? staying : leaving)
           .insert(member->name);
     }
     const std::size_t threshold = record_.members.threshold;
     if (leaving.empty() || staying.size() < threshold) return;
-    say(Weight::worn, NoticeCode::reshare_without, "",
+    add_notice(
+        Weight::worn, NoticeCode::reshare_without, "",
         "to do without " + joined(leaving) + ": `quorate root reshare " + record_.root +
             " --threshold " + std::to_string(threshold) + " --members " + joined(staying, ",") +
             "`" +
@@ -263,7 +270,8 @@ class LifecycleChecker {
     if (!run_state_.is_in_use()) return;
     run_state_.reshares_left = reshares_left(record_);
     std::string warning = warning_of_reshares(record_.root, run_state_.reshares_left);
-    if (!warning.empty()) say(Weight::worn, NoticeCode::few_reshares_left, "", std::move(warning));
+    if (!warning.empty())
+      add_notice(Weight::worn, NoticeCode::few_reshares_left, "", std::move(warning));
   }
 
   void inspect_custody() {
@@ -274,9 +282,9 @@ class LifecycleChecker {
       if (has_destroyed && holder.custody.starts_with("file")) files.insert(holder.name);
     }
     if (files.empty()) return;
-    say(Weight::note, NoticeCode::best_effort, "",
-        "custody file at " + joined(files) +
-            " destroys old shares by best effort: a copy of the disk may still open them");
+    add_notice(Weight::note, NoticeCode::best_effort, "",
+               "custody file at " + joined(files) +
+                   " destroys old shares by best effort: a copy of the disk may still open them");
   }
 
   const ceremony::EpochRecord& record_;
@@ -288,13 +296,13 @@ class LifecycleChecker {
 
 }  // namespace
 
-Lifecycle life_of(const ceremony::EpochRecord& record, bool is_imported,
-                  const std::vector<Holder>& holders, std::uint64_t now_s) {
+Lifecycle compute_lifecycle(const ceremony::EpochRecord& record, bool is_imported,
+                            const std::vector<Holder>& holders, std::uint64_t now_s) {
   return LifecycleChecker(record, holders, now_s).run(is_imported);
 }
 
-Lifecycle life_of(const Holder& self, std::uint64_t now_s) {
-  return life_of(*self.record, self.life.is_imported(), {self}, now_s);
+Lifecycle compute_lifecycle(const Holder& self, std::uint64_t now_s) {
+  return compute_lifecycle(*self.record, self.lifecycle.is_imported(), {self}, now_s);
 }
 
 std::optional<std::size_t> reshares_left(const ceremony::EpochRecord& record) {

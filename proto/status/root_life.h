@@ -28,19 +28,19 @@ struct Holder {
   std::string problem{};                          // why it can't sign in that epoch
   std::optional<ceremony::EpochRecord> record{};  // none: it is away, or does not have the root
   OpenEnum<wire::RootState> state{};
-  ceremony::RootLifecycle life{};
+  ceremony::RootLifecycle lifecycle{};
   std::uint64_t refresh_every_s = 0;
   std::string custody{};
   bool is_older_release = false;
-  bool is_asked = true;  // else nobody knows whether it is away
+  bool was_queried = true;  // else nobody knows whether it is away
 };
 
 // `holders`: every member, and whoever else has the root. Ages and intervals are the members'
 // median, so that one node can't hide that shares are old.
-Lifecycle life_of(const ceremony::EpochRecord& record, bool is_imported,
-                  const std::vector<Holder>& holders, std::uint64_t now_s);
+Lifecycle compute_lifecycle(const ceremony::EpochRecord& record, bool is_imported,
+                            const std::vector<Holder>& holders, std::uint64_t now_s);
 // As one node sees it. `self.record` is there.
-Lifecycle life_of(const Holder& self, std::uint64_t now_s);
+Lifecycle compute_lifecycle(const Holder& self, std::uint64_t now_s);
 
 // How many reshares or repairs the root has left at least. None: there is no limit.
 std::optional<std::size_t> reshares_left(const ceremony::EpochRecord& record);

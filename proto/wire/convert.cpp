@@ -174,7 +174,7 @@ void put(v1::Signed& message, const encoding::Signed& signed_body) {
 void put(v1::Brief& message, const ceremony::Brief& brief) {
   message.set_size(brief.slice.size);
   assign(message.mutable_root(), brief.slice.root);
-  message.set_place(brief.slice.place);
+  message.set_place(brief.slice.leaf_index);
   std::string& path = *message.mutable_path();
   path.clear();
   path.reserve(32 * brief.slice.path.size());

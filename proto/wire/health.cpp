@@ -68,7 +68,7 @@ v1::Health message_of(const Health& reported) {
     v1::Fault& line = *message.add_faults();
     line.set_code(fault.code.text());
     line.set_root(fault.root);
-    line.set_words(printable(fault.words));  // they may quote a path or a provider
+    line.set_words(printable(fault.message));  // they may quote a path or a provider
     line.set_refuses(fault.refuses ? 1 : 0);
   }
   for (const ListHealth& list : reported.lists) {

@@ -32,8 +32,8 @@ using HealthCode = OpenEnum<FaultCode, Code>;
 
 struct HealthFault {
   HealthCode code;
-  std::string root;   // empty: it concerns all roots
-  std::string words;  // the cause, then what to do. Whoever shows them puts the node's name first
+  std::string root;     // empty: it concerns all roots
+  std::string message;  // the cause, then what to do. Whoever shows them puts the node's name first
   bool refuses = false;  // every request for that root; else it is a warning
 
   // These test a prefix, so that they also classify the codes of a newer node.

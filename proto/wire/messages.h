@@ -30,7 +30,7 @@ struct TrustDocumentQuery {
   std::string type;          // of the payload
   Bytes root = {};           // a list's root id, a batch's hash; empty for bundles
   std::uint64_t number = 0;  // 0: the newest. A bundle's version; of lists 1: the older that bind
-  std::uint32_t place = 0;   // of several: from 0
+  std::uint32_t document_index = 0;  // of several: from 0
 };
 
 // An approver's word that they will not approve.

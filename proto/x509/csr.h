@@ -13,7 +13,7 @@ inline constexpr std::size_t csr_limit = std::size_t{16} * 1024;  // in DER
 
 struct Csr {
   Bytes key;  // an SSH public key blob, of a key that may be certified
-  DeclaredFields said;
+  DeclaredFields declared_fields;
   std::vector<std::string> attributes;  // such as challengePassword
 };
 

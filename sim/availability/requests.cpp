@@ -438,7 +438,7 @@ void Requests::Stage::perform(const JobRef& job, const signing::Action& action) 
     is_forged_ = is_forged_ || !ed25519::verifies(cores_->record().group_key(),
                                                   job->request.to_be_signed, finished->signature);
     for (const signing::NodeReport& node : finished->nodes) {
-      if (node.conduct == signing::SignerStatus::lied) blamed_.insert(node.node);
+      if (node.status == signing::SignerStatus::lied) blamed_.insert(node.node);
     }
     end(job, {true, queue_.now() - job->began, job->coordinator.sessions()});
   } else if (const auto* failed = std::get_if<signing::Failed>(&action)) {

@@ -332,7 +332,7 @@ void NodeHost::serve() {
     std::vector<node::PostponedStep> postponed;
     answers = process.core().handle(calls, now, nullptr, &postponed);
     for (const node::PostponedStep& step : postponed)
-      retry_after_job(step.job, batch[step.place], id);
+      retry_after_job(step.job, batch[step.call_index], id);
     alarms = process.core().take_alarms();
   };
   const ProcessId served_by = run(chosen, handle);

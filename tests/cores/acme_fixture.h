@@ -120,7 +120,7 @@ acme = { )" + keys + " }\n" + more;
     for (const std::size_t host : witnesses) {
       const node::Answer answer = validation(order, proving(order), host);
       const ed25519::Point& witness = hosts[host]->identity();
-      evidence.witnesses.push_back(
+      evidence.validations.push_back(
           {witness.bytes(),
            {acme::verify_validation_result(std::get<node::Validated>(answer).result, witness,
                                            acme::order_id(order), 0)

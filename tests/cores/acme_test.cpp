@@ -32,7 +32,7 @@ TEST_F(AcmeNodes, AnOrderIsSignedAndOnlyItsApprovalIsWritten) {
     if (auto one = acme::evidence_behind(3, text.text)) shown.push_back(*one);
   }
   ASSERT_EQ(shown.size(), 1U);
-  EXPECT_EQ(shown[0].witnesses.at(0).results.at(0).seen,
+  EXPECT_EQ(shown[0].validations.at(0).results.at(0).seen,
             (acme::Seen{acme::Method::http_01, now_s(), {10, 0, 3, 7}}));
 
   const auto self = std::get<node::Description>(call(0, node::Describe{.with_certificates = true}));
@@ -247,7 +247,7 @@ TEST_F(AcmeNodes, TheKeysOfAllOtherMembersReplaceNeitherItsStampNorItsSighting) 
   const acme::Evidence unseen = evidence_for(order_of(order_params_for()), {1, 2});
   EXPECT_EQ(outcome(finalize(unseen)), "control_unproven");
   acme::Evidence unstamped = evidence_for(order_of(order_params_for(), {1, 2}), {1, 2});
-  unstamped.witnesses.push_back(witness_of(hosts[0]->signing_key(), unstamped.order));
+  unstamped.validations.push_back(witness_of(hosts[0]->signing_key(), unstamped.order));
   EXPECT_EQ(outcome(finalize(unstamped)), "order_invalid");
 #if QUORATE_PLANT
   {
@@ -264,7 +264,7 @@ TEST_F(AcmeNodes, OnlyMembersThatUsedAnAllowedMethodCountAsViews) {
   const acme::Evidence alone = evidence_for(order, {0});
   const auto with = [&](const acme::NodeValidation& other) {
     acme::Evidence evidence = alone;
-    evidence.witnesses.push_back(other);
+    evidence.validations.push_back(other);
     return outcome(finalize(evidence));
   };
   const ed25519::SigningKey& member = hosts[1]->signing_key();
@@ -318,10 +318,10 @@ TEST_F(AcmeNodes, AnOrderThatHasEndedIsRefusedUnderAnyStatement) {
 TEST_F(AcmeNodes, EvidenceHasAtMostTwiceAsManyWitnessesAsTheRootHasMembers) {
   acme::Evidence evidence = evidence_for(order_of(order_params_for()));
   const auto with_a_stranger_more = [&] {
-    evidence.witnesses.push_back(witness_of(ed25519::SigningKey::draw(entropy), evidence.order));
+    evidence.validations.push_back(witness_of(ed25519::SigningKey::draw(entropy), evidence.order));
     return outcome(finalize(evidence));
   };
-  while (evidence.witnesses.size() < 6) EXPECT_EQ(with_a_stranger_more(), "done");
+  while (evidence.validations.size() < 6) EXPECT_EQ(with_a_stranger_more(), "done");
   EXPECT_EQ(with_a_stranger_more(), "evidence_malformed");
 }
 
@@ -332,7 +332,7 @@ TEST_F(AcmeNodes, EvidenceCountsAsFiveSightingsAtLeastEvenWithoutAStamp) {
   for (int i = 100; i < 200; ++i)
     large.order.terms.names.push_back(x509::parse_name("h" + std::to_string(i)).value());
   for (const Person* who : {&requester, &carol, &dave})
-    large.witnesses.push_back(witness_of(who->key, large.order));
+    large.validations.push_back(witness_of(who->key, large.order));
   const auto brought = [&](const acme::Evidence& evidence) {
     clock_ms += 20;
     return outcome(finalize(statement_for(small.order), evidence));

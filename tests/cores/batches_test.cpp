@@ -174,8 +174,7 @@ TEST_F(Batches, ReloadedPolicyIsRecordedAndABrokenOneLeavesTheOldInForce) {
   EXPECT_FALSE(alpha.reload("version = 1\nprofil = 3\n", world_.now()).has_value());
   EXPECT_EQ(alpha.records(), before);
   const node::Answer described = world_.call(0, node::Describe{});
-  EXPECT_NE(std::get<node::Description>(described).policy_trouble.find("profil"),
-            std::string::npos);
+  EXPECT_NE(std::get<node::Description>(described).policy_error.find("profil"), std::string::npos);
   EXPECT_TRUE(is_signed(hand_over({new_call()})[0]));
 
   std::string other = good;
@@ -186,7 +185,7 @@ TEST_F(Batches, ReloadedPolicyIsRecordedAndABrokenOneLeavesTheOldInForce) {
   EXPECT_EQ(alpha.records(), signed_one + 1);
   EXPECT_EQ(code_of(*hand_over({new_call()})[0]), Code::namespace_not_allowed);
   const node::Answer again = world_.call(0, node::Describe{});
-  EXPECT_EQ(std::get<node::Description>(again).policy_trouble, "");
+  EXPECT_EQ(std::get<node::Description>(again).policy_error, "");
 }
 
 TEST_F(Batches, NodeWithoutAPolicySignsNothingAndSaysSo) {

@@ -88,12 +88,12 @@ TEST_F(Certificates, ANodeOnLastMonthsBackupRefusesUntilARepair) {
   restore(0);
   EXPECT_EQ(signing(root, {0}), "rolled_back");
   EXPECT_EQ(step(0, calls::Activate{missed.certificate}), "rolled_back");
-  EXPECT_EQ(line_at(0).life.forgotten_epoch, missed.record.members.epoch);
+  EXPECT_EQ(line_at(0).lifecycle.forgotten_epoch, missed.record.members.epoch);
   EXPECT_EQ(step(0, opening(before_its_start)), "rolled_back");
   EXPECT_EQ(step(0, opening(refresh(missed.record))), "rolled_back");
 
   EXPECT_EQ(signing(finish(reshare(missed.record, 2, {0, 1, 2})).record, {0, 1}), "signed");
-  EXPECT_EQ(line_at(0).life.forgotten_epoch, 0U);
+  EXPECT_EQ(line_at(0).lifecycle.forgotten_epoch, 0U);
   EXPECT_EQ(hosts[0]->token.keys(), 2U);  // nor that of the epoch that it forgot
 }
 

@@ -16,7 +16,7 @@ TEST_F(Consent, AReshareWaitsForTheOperatorOfWhoDealsAndOfWhoReceives) {
     for (const Bytes& word : {Bytes(), carol.sshsig("quorate-operator", id(proposal)),
                               administrator.sshsig("quorate-reject", id(proposal)),
                               administrator.sshsig("quorate-operator", root.transcript)}) {
-      open.operator_word = word;
+      open.operator_confirmation = word;
       EXPECT_EQ(step(host, open), "operator_missing");
     }
     restart(host);
@@ -31,7 +31,7 @@ TEST_F(Consent, WhatIsRejectedStaysSoAndMakesRoom) {
   std::vector<Proposal> proposals;
   const auto unaccepted = [&] {
     calls::Open open = opening(proposals.emplace_back(reshare(root, 2, {0, 3})));
-    open.operator_word.clear();
+    open.operator_confirmation.clear();
     return step(0, open);
   };
   for (int i = 0; i < 4; ++i) EXPECT_EQ(unaccepted(), "operator_missing");
@@ -71,7 +71,7 @@ TEST_F(Consent, WhatPeopleSignedGoesBeforeATimer) {
   EXPECT_EQ(step(0, opening(timed)), "message");
   EXPECT_EQ(step(0, opening(timed_refresh(root))), "administrators_missing");
   calls::Open open = opening(reshare(root, 2, {0, 3}));
-  open.operator_word.clear();
+  open.operator_confirmation.clear();
   EXPECT_EQ(step(0, open), "operator_missing");
   EXPECT_EQ(step(0, opening(timed)), "ceremony_ended");
   clock_ms += 2 * day_ms;
@@ -83,7 +83,7 @@ TEST_F(Consent, OldClientsAreNamedUntilTheyAreUpgradedOrLeftBehind) {
     const node::ClientCall asked{desk.public_key(), node::Commit{root.root_id(), 1, 1}, protocol};
     hosts[0]->core().handle({&asked, 1}, now());
     restart(0);
-    return line_at(0).life.old_clients == std::vector<std::string>{"desk"};
+    return line_at(0).lifecycle.old_clients == std::vector<std::string>{"desk"};
   };
   EXPECT_FALSE(named_after(encoding::Protocol::v2));
   EXPECT_TRUE(named_after(encoding::Protocol::v1));

@@ -60,14 +60,14 @@ ceremony::call::Open EpochsFixture::opening(const Proposal& proposal) const {
     open.administrators = {administrator.sshsig("quorate-proposal", open.proposal)};
   }
   if (proposal.needs_operators())
-    open.operator_word = administrator.sshsig("quorate-operator", id(proposal));
+    open.operator_confirmation = administrator.sshsig("quorate-operator", id(proposal));
   return open;
 }
 
 EpochsFixture::End EpochsFixture::lead(const Proposal& proposal, const Relay& relay,
                                        ceremony::Begin begin) {
   const ceremony::call::Open open = opening(proposal);
-  ceremony::Plan plan{open.proposal, open.administrators, {}, open.operator_word};
+  ceremony::Plan plan{open.proposal, open.administrators, {}, open.operator_confirmation};
   std::map<frost::Identifier, std::size_t> indexes;
   for (const ceremony::Party& party : ceremony::parties(proposal)) {
     for (std::size_t host = 0; host < hosts.size(); ++host) {

@@ -36,10 +36,10 @@ class EpochsFixture : public QuorumFixture, public ::testing::Test {
   ceremony::call::Open opening(const Proposal& proposal) const;
 
   End lead(const Proposal& proposal, const Relay& relay = {},
-           ceremony::Begin begin = ceremony::Begin::anew);
+           ceremony::Begin begin = ceremony::Begin::from_scratch);
   // Throws where it fails.
   ceremony::Finished finish(const Proposal& proposal, const Relay& relay = {},
-                            ceremony::Begin begin = ceremony::Begin::anew);
+                            ceremony::Begin begin = ceremony::Begin::from_scratch);
   // All confirm, and nobody is shown the certificate.
   ceremony::SignedTranscript certify(const Proposal& proposal);
   // The dealer seals rubbish for the receiver at this place of the target.

@@ -221,10 +221,10 @@ TEST_F(Guests, GetNoCardsOfNodesThatTheLoginDoesNotNeed) {
 TEST_F(Guests, TheProgramLearnsBeforehandWhatNoPassCovers) {
   const Bytes shown = login_by("dana");
   const node::ClientCall signing{guest_, node::SignCall{shown, users_->root_id(), 1, {}}};
-  EXPECT_FALSE(host().core().may_ask(signing, world_.now()));
+  EXPECT_FALSE(host().core().check_call_allowed(signing, world_.now()));
   ASSERT_TRUE(visits(shown));
-  EXPECT_TRUE(host().core().may_ask(signing, world_.now()));
-  EXPECT_FALSE(host().core().may_ask({guest_, node::Validate{}}, world_.now()));
+  EXPECT_TRUE(host().core().check_call_allowed(signing, world_.now()));
+  EXPECT_FALSE(host().core().check_call_allowed({guest_, node::Validate{}}, world_.now()));
 }
 
 }  // namespace

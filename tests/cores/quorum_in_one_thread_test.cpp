@@ -59,7 +59,7 @@ TEST(QuorumInOneThread, TwoDownIsTooFewAndNamesBoth) {
   EXPECT_EQ(failed->report.outcome, signing::Outcome::too_few_nodes);
   std::vector<std::string> missing;
   for (const signing::NodeReport& node : failed->report.nodes) {
-    if (node.conduct == signing::SignerStatus::unreachable) missing.push_back(node.name);
+    if (node.status == signing::SignerStatus::unreachable) missing.push_back(node.name);
   }
   EXPECT_EQ(missing, (std::vector<std::string>{"alpha", "charlie"}));
 }

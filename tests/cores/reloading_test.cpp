@@ -79,7 +79,7 @@ TEST_F(Reloading, APolicyThatCantBeTakenKeepsTheConfigurationToo) {
   ASSERT_TRUE(sim::read_policy(host().policy() + issuer));
   EXPECT_FALSE(host().reload_all(moved, host().policy() + issuer, world_.now()));
   EXPECT_FALSE(host().core().config().address);
-  EXPECT_NE(std::get<node::Description>(world_.call(0, node::Describe{})).policy_trouble, "");
+  EXPECT_NE(std::get<node::Description>(world_.call(0, node::Describe{})).policy_error, "");
 }
 
 TEST_F(Reloading, ANewAddressGivesALaterCardAndThreadsNeedARestart) {

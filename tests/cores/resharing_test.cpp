@@ -142,7 +142,7 @@ TEST_F(Resharing, AnImportedKeySignsAsBeforeAndKeepsItsMark) {
   ASSERT_EQ(root.group_key(), key_in_use.public_key());
   const Record next = finish(timed_refresh(root)).record;
   EXPECT_EQ(signing(next, {3, 5}), "signed");
-  EXPECT_EQ(line_at(3).life.kind, 0x82);
+  EXPECT_EQ(line_at(3).lifecycle.kind, 0x82);
   EXPECT_EQ(step(3, opening(reshare(next, 2, {3, 4}))), "base_differs");  // without the mark
   EXPECT_EQ(step(3, opening(import_of("again", {3, 4}))), "root_exists");
   EXPECT_EQ(step(0, opening(import_of("files", {0, 1}))), "root_exists");

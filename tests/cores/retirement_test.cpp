@@ -26,23 +26,24 @@ TEST_F(Retiring, ADrillNamesWhoAskedAndEndsByItself) {
   EXPECT_EQ(step(0, word(What::drill)), "taken");
   EXPECT_EQ(signing(root, {0, 1}), "signed");
   clock_ms += 1'000'000;
-  EXPECT_TRUE(line_at(0).life.turned_away.empty());
+  EXPECT_TRUE(line_at(0).lifecycle.turned_away.empty());
   EXPECT_EQ(signing(root, {0, 1}), "root_retired");
   restart(0);
   EXPECT_EQ(line_at(0).state.text(), "retiring");
   clock_ms += 3'600'000;
   EXPECT_EQ(signing(root, {0, 1}), "signed");
-  EXPECT_EQ(line_at(0).life.turned_away, std::vector<std::string>{"desk"});
+  EXPECT_EQ(line_at(0).lifecycle.turned_away, std::vector<std::string>{"desk"});
   EXPECT_EQ(step(1, word(What::drill)), "outside_window");
 }
 
 TEST_F(Retiring, TakesAdministratorsAndTheOperator) {
   const calls::Retire whole = word(What::retire);
-  EXPECT_EQ(step(0, calls::Retire{whole.retirement, {}, whole.operator_word}),
+  EXPECT_EQ(step(0, calls::Retire{whole.retirement, {}, whole.operator_confirmation}),
             "administrators_missing");
   EXPECT_EQ(step(0, calls::Retire{whole.retirement, whole.administrators}), "operator_missing");
-  EXPECT_EQ(step(0, calls::Retire{word(What::take_back).retirement, {}, whole.operator_word}),
-            "operator_missing");
+  EXPECT_EQ(
+      step(0, calls::Retire{word(What::take_back).retirement, {}, whole.operator_confirmation}),
+      "operator_missing");
   clock_ms += 1'000'000;
   EXPECT_EQ(signing(root, {0, 1}), "signed");
 }

@@ -164,7 +164,7 @@ TEST_F(RsaCeremony, OneThatEndsDuringItsLastErrandLeavesNoShareKey) {
 TEST_F(RsaCeremony, NeedsTheOperatorsWord) {
   propose_root("tls");
   ceremony::call::Open open = opening();
-  open.operator_word.clear();
+  open.operator_confirmation.clear();
   EXPECT_EQ(code_of(call(0, open)), Code::operator_missing);
 }
 

@@ -136,9 +136,9 @@ class RsaSigning : public ::testing::Test {
   static std::string named_in(const std::vector<signing::NodeReport>& nodes) {
     std::string words;
     for (const signing::NodeReport& node : nodes) {
-      if (node.conduct != SignerStatus::answered)
-        words += node.name + " " + std::string(name(node.conduct)) + ";";
-      EXPECT_EQ(node.evidence.has_value(), node.conduct == SignerStatus::lied);
+      if (node.status != SignerStatus::answered)
+        words += node.name + " " + std::string(name(node.status)) + ";";
+      EXPECT_EQ(node.evidence.has_value(), node.status == SignerStatus::lied);
       if (!node.evidence) continue;
       EXPECT_EQ(ceremony::verify_blame(
                     ceremony::decode_armoured_blame(armour_blame(*node.evidence)).value())
@@ -287,7 +287,7 @@ TEST_F(RsaSigning, TheVerdictIsInTheLedgerBeforeDeferredWorkBegins) {
   const auto answers = host.core().handle(calls, world_->now(), &deferred);
   EXPECT_EQ(host.records(), before + 1);
   EXPECT_TRUE(
-      std::get<node::PartialAnswer>(*answers.at(deferred.at(0).place)).partial.body.empty());
+      std::get<node::PartialAnswer>(*answers.at(deferred.at(0).call_index)).partial.body.empty());
   const std::vector<const node::RsaWork*> alone = {deferred.data()};
   EXPECT_EQ(std::get<node::PartialAnswer>(compute_partials(alone).at(0)).partial,
             std::get<node::PartialAnswer>(world_->call(0, call_)).partial);

@@ -51,7 +51,7 @@ TEST_F(StandingCommits, APolicyWhoseChangeIsRecordedIsInForce) {
   EXPECT_NE(alpha.store().database().problem(), "") << "the disk did not fail";
   disk_.heal();
   const node::Answer described = world.call(0, node::Describe{});
-  EXPECT_EQ(std::get<node::Description>(described).policy_trouble, "");
+  EXPECT_EQ(std::get<node::Description>(described).policy_error, "");
   EXPECT_EQ(alpha.records(), before + 1);
   const Bytes request = world.request_for(world.file_statement(*root), world.requester);
   EXPECT_EQ(code_of(world.sign_with(0, *root, request)), Code::namespace_not_allowed);

@@ -116,7 +116,7 @@ class KilledInABurst : public DevQuorum {
       for (const ByteView leaf : grown->leaves) ledger.check.take(leaf);
     }
     EXPECT_FALSE(pull.finding().has_value()) << pull.finding()->what;
-    ledger.check.finish(pull.held().note);
+    ledger.check.finish(pull.position().note);
     ledger.approved = *approved;
     return ledger;
   }

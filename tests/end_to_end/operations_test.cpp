@@ -81,7 +81,7 @@ TEST_F(Operations, OpenSshRefusesACertificateThatWasIssuedAndRevoked) {
   EXPECT_TRUE(revoked.is_complete);
   ASSERT_EQ(revoked.outcome.entered.size(), 1U);
   EXPECT_THAT(service_.asked, HasSubstr(revoked.outcome.entered.front().value));
-  const operations::MadeKrl krl = succeeded(operations::make_krl(client, {}));
+  const operations::KrlResult krl = succeeded(operations::make_krl(client, {}));
   succeeded(operations::install_krl(client.options(), {{krl.file}, path("revoked_keys")}));
 
   EXPECT_THAT(run("ssh-keygen -Q -f revoked_keys lost-cert.pub").out, HasSubstr("REVOKED"));
@@ -116,7 +116,7 @@ TEST_F(Operations, NoListIsSignedIfTheObserverSaysNo) {
   operations::Client client = open_client();
   certify_new_ssh_key(client, "doubtful");
   const auto number = [&] {
-    return succeeded(operations::fetch_lists(client, "")).held->lists()->number();
+    return succeeded(operations::fetch_lists(client, "")).trust_store->lists()->number();
   };
   const std::uint64_t before = number();
 

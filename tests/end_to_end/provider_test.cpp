@@ -37,7 +37,7 @@ class RealProvider : public ::testing::Test {
           providers_, {static_cast<std::uint64_t>(std::time(nullptr)), now_ms_},
           [](const std::string&, const std::string&) { return std::nullopt; },
           [](std::string_view) { return false; });
-      return verifier.judge(token, nonce);
+      return verifier.validate_token(token, nonce);
     };
     Result<statement::TokenFacts> facts = judge_now();
     if (facts || facts.error().code != Code::provider_pending) return facts;

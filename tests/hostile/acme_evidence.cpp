@@ -99,15 +99,15 @@ Table acme_evidence() {
   const Bytes good = encode(evidence);
   const auto with = [&](auto change) { return encoded_after(evidence, change); };
   const auto seen = [&](const acme::Seen& instead) {
-    return with([&](auto& it) { it.witnesses[0].results[0].seen = instead; });
+    return with([&](auto& it) { it.validations[0].results[0].seen = instead; });
   };
   const auto witnessed_by = [&](std::uint8_t count) {
     return with([&](acme::Evidence& it) {
-      const acme::ValidationResult result = it.witnesses[0].results[0];
+      const acme::ValidationResult result = it.validations[0].results[0];
       it.order.terms.names = numbered_hosts(100, "example");
-      it.witnesses.clear();
+      it.validations.clear();
       for (std::uint8_t i = 0; i < count; ++i)
-        it.witnesses.push_back({{i}, std::vector<acme::ValidationResult>(100, result)});
+        it.validations.push_back({{i}, std::vector<acme::ValidationResult>(100, result)});
     });
   };
   constexpr Code code = Code::evidence_malformed;
@@ -119,10 +119,10 @@ Table acme_evidence() {
           {"nothing", {}, code},
           {"no stamp", with([](auto& it) { it.order.stamps.clear(); }), code},
           {"a stamp twice", with([](auto& it) { it.order.stamps[1] = it.order.stamps[0]; }), code},
-          {"a witness twice", with([](auto& it) { it.witnesses[1] = it.witnesses[0]; }), code},
-          {"out of order", with([](auto& it) { std::swap(it.witnesses[1], it.witnesses[0]); }),
+          {"a witness twice", with([](auto& it) { it.validations[1] = it.validations[0]; }), code},
+          {"out of order", with([](auto& it) { std::swap(it.validations[1], it.validations[0]); }),
            code},
-          {"a name unseen", with([](auto& it) { it.witnesses[2].results.pop_back(); }), code},
+          {"a name unseen", with([](auto& it) { it.validations[2].results.pop_back(); }), code},
           {"500 sightings", witnessed_by(5), code},
           {"method 5", seen({acme::Method{5}, 0, {}}), code},
           {"an address of 5 bytes", seen({acme::Method::http_01, 0, Bytes(5)}), code},

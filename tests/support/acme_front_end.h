@@ -181,10 +181,10 @@ class ScriptedFrontEnd {
     }
     return post(caller, "/new-order", payload.dump());
   }
-  static std::string challenge_url(const Answered& order, std::size_t place = 0,
+  static std::string challenge_url(const Answered& order, std::size_t name_index = 0,
                                    const std::string& method = "http-01") {
     const std::string location = order.header("Location");
-    return "/chall/" + location.substr(location.rfind('/') + 1) + "/" + std::to_string(place) +
+    return "/chall/" + location.substr(location.rfind('/') + 1) + "/" + std::to_string(name_index) +
            "/" + method;
   }
 
@@ -238,12 +238,12 @@ class ScriptedFrontEnd {
     const acme::OrderId id = acme::order_id(acme::decode_order(call.order).value());
     const acme::Seen seen{acme::method_of_number(call.method).value(), first_s, {}};
     events.emplace_back(front_end::Validated{
-        call.call,
-        acme::sign_validation_result(node.forges ? first_root_ : node.key, id, call.place, seen)});
+        call.call, acme::sign_validation_result(node.forges ? first_root_ : node.key, id,
+                                                call.name_index, seen)});
   }
   void perform(const front_end::RequestSignature& call, Events& events) {
     signings.push_back(call);
-    for (const front_end::NodeKey& key : call.witnesses) {
+    for (const front_end::NodeKey& key : call.validators) {
       if (node_of(key).signs) continue;
       events.emplace_back(front_end::SigningFailed{call.call, {{node_of(key).name, 300, "no"}}});
       return;
@@ -251,7 +251,7 @@ class ScriptedFrontEnd {
     if (at_sign == 0) {
       const ed25519::Signature signature = root_key(call.root).sign(call.to_be_signed);
       events.emplace_back(
-          front_end::SignatureMade{call.call, Bytes(signature.begin(), signature.end())});
+          front_end::SignatureCreated{call.call, Bytes(signature.begin(), signature.end())});
     } else if (at_sign != ScriptedNode::hangs) {
       events.emplace_back(front_end::SigningFailed{
           call.call, {{"alpha", at_sign, "no"}, {"bravo", at_sign, "no"}}});

@@ -82,8 +82,8 @@ void gather_stamps(rpc::NodeConnections& quorum, rpc::AcmeCalls& calls,
     if (node.link == nullptr) continue;
     ++open;
     calls.stamp(*node.link, encode(params), stamp_timeout,
-                [&open, &params, asked = &node](const rpc::AcmeAnswer& answer) {
-                  asked->take_stamp(params, answer);
+                [&open, &params, queried_node = &node](const rpc::AcmeAnswer& answer) {
+                  queried_node->take_stamp(params, answer);
                   --open;
                 });
   }
@@ -105,8 +105,8 @@ void gather_validations(rpc::NodeConnections& quorum, rpc::AcmeCalls& calls,
       continue;
     ++open;
     calls.validate(*node.link, {order, 0, static_cast<std::uint32_t>(method)}, validation_timeout,
-                   [&open, asked = &node](const rpc::AcmeAnswer& answer) {
-                     asked->take_failure(answer);
+                   [&open, queried_node = &node](const rpc::AcmeAnswer& answer) {
+                     queried_node->take_failure(answer);
                      --open;
                    });
   }
@@ -114,7 +114,7 @@ void gather_validations(rpc::NodeConnections& quorum, rpc::AcmeCalls& calls,
 }
 
 // A threshold must sign, and each demands its own `views`.
-CheckedRoot judged(std::vector<CheckedNode> nodes, std::size_t threshold) {
+CheckedRoot summarize_nodes(std::vector<CheckedNode> nodes, std::size_t threshold) {
   std::vector<std::size_t> views;
   for (const CheckedNode& node : nodes) {
     if (node.stamp) views.push_back(node.views);
@@ -148,7 +148,7 @@ CommandResult<CheckedRoot> check_root(const Path& home, acme::OrderParams params
   rpc::AcmeCalls calls(*quorum);
   gather_stamps(*quorum, calls, params, nodes);
   gather_validations(*quorum, calls, params, nodes);
-  return judged(std::move(nodes), record.members.threshold);
+  return summarize_nodes(std::move(nodes), record.members.threshold);
 }
 
 CheckedRoot unchecked(const operations::CommandError& error) {

@@ -42,8 +42,8 @@ class CoreThread {
   // Until then events wait: the first batch takes up old work, and should find the roots known.
   void start();
   // From any thread. The queue is bounded by the connections, and by what the core has asked for.
-  void tell(Event event);
-  void look(SnapshotCallback on_snapshot);
+  void post_event(Event event);
+  void request_snapshot(SnapshotCallback on_snapshot);
 
  private:
   void run();
@@ -85,9 +85,9 @@ Result<net::Endpoint> endpoint_for(asio::io_context& io, const settings::Address
 // One client home, with the roots that name it.
 struct ManagedHome {
   HomeRefresher::Duties duties;
-  std::optional<HomeUpdate> news = {};  // the last
+  std::optional<HomeUpdate> last_update = {};  // the last
   std::unique_ptr<QuorumLinks> links = {};
-  std::unique_ptr<HomeRefresher> keeper = {};
+  std::unique_ptr<HomeRefresher> refresher = {};
 };
 
 class FrontEnd::Parts final : public net::Service {
@@ -104,7 +104,7 @@ class FrontEnd::Parts final : public net::Service {
 
   void answer(net::Request request, Reply reply) override {
     replies_.emplace(++http_calls_, std::move(reply));
-    core_->tell(Requested{http_calls_, std::move(request)});
+    core_->post_event(Requested{http_calls_, std::move(request)});
   }
   net::Answer refusal(unsigned status, const std::string& reason) override {
     const std::string type = status < 500 ? "malformed" : "serverInternal";
@@ -118,7 +118,7 @@ class FrontEnd::Parts final : public net::Service {
   void find_homes();
   Status find_certificate();
   Status open_links(ManagedHome& home);
-  void start_keeper(ManagedHome& home);
+  void start_refresher(ManagedHome& home);
   Status open_page();
   void listen_when_ready();
   void on_home_update(ManagedHome& home, HomeUpdate update);
@@ -136,7 +136,7 @@ class FrontEnd::Parts final : public net::Service {
     links.perform(std::move(action));
   }
   void perform(const FetchLists& action) {
-    home_of(action.root).keeper->hurry(HomeRefresher::Wanted::all);
+    home_of(action.root).refresher->hurry(HomeRefresher::Wanted::all);
   }
   void perform(const WakeAt& /*action*/) {}
   void perform(const Log& action) { listener_.log(action); }
@@ -159,7 +159,7 @@ class FrontEnd::Parts final : public net::Service {
   std::optional<net::Tls> tls_;
   ShownCertificate shown_;
   status::Tally tally_;  // of signatures
-  std::map<std::string, Root> told_;
+  std::map<std::string, Root> announced_roots_;
   HttpCallId http_calls_ = 0;
   std::map<HttpCallId, Reply> replies_;
   bool is_started_ = false;
@@ -185,7 +185,7 @@ Status FrontEnd::Parts::open() {
   });
   for (ManagedHome& home : homes_) QUORATE_CHECK(open_links(home));
   QUORATE_CHECK(open_page());
-  for (ManagedHome& home : homes_) start_keeper(home);
+  for (ManagedHome& home : homes_) start_refresher(home);
   return Done{};
 }
 
@@ -217,7 +217,7 @@ Status FrontEnd::Parts::find_certificate() {
     HomeRefresher::Certifying duty{*source, config_.host, folder_ / own_certificate_file, {}};
     const Result<OwnCertificate> own = read_own_certificate({duty.file, duty.file});
     if (own && own->serves(config_.host, operations::now_s())) {
-      duty.held = *own;
+      duty.certificate = *own;
       on_certificate(own);
     }
     home_of(source->root).duties.certifying = std::move(duty);
@@ -226,29 +226,30 @@ Status FrontEnd::Parts::find_certificate() {
 }
 
 Status FrontEnd::Parts::open_links(ManagedHome& home) {
-  QuorumLinks::Listener listener{[this](Event event) { on_event(std::move(event)); },
-                                 [&home] { home.keeper->hurry(HomeRefresher::Wanted::roots); },
-                                 [&home](Misbehavior lie) { home.keeper->keep(std::move(lie)); }};
+  QuorumLinks::Listener listener{
+      [this](Event event) { on_event(std::move(event)); },
+      [&home] { home.refresher->hurry(HomeRefresher::Wanted::roots); },
+      [&home](Misbehavior lie) { home.refresher->keep(std::move(lie)); }};
   QUORATE_TRY(home.links, QuorumLinks::open(io_, home.duties.home, std::move(listener)));
   return Done{};
 }
 
-void FrontEnd::Parts::start_keeper(ManagedHome& home) {
+void FrontEnd::Parts::start_refresher(ManagedHome& home) {
   HomeRefresher::Listener listener;
   listener.seen = [this, &home](HomeUpdate found) {
-    asio::post(io_, [this, &home, news = std::move(found)]() mutable {
-      on_home_update(home, std::move(news));
+    asio::post(io_, [this, &home, home_update = std::move(found)]() mutable {
+      on_home_update(home, std::move(home_update));
     });
   };
   listener.lists = [this](ListsFetched fetched) {
     // By way of the loop, so that it comes after the root.
-    asio::post(io_, [this, lists = std::move(fetched)] { core_->tell(lists); });
+    asio::post(io_, [this, lists = std::move(fetched)] { core_->post_event(lists); });
   };
   listener.certified = [this](Result<OwnCertificate> certificate) {
     asio::post(io_, [this, own = std::move(certificate)] { on_certificate(own); });
   };
   listener.log = listener_.log;
-  home.keeper = std::make_unique<HomeRefresher>(home.duties, std::move(listener));
+  home.refresher = std::make_unique<HomeRefresher>(home.duties, std::move(listener));
 }
 
 Status FrontEnd::Parts::open_page() {
@@ -262,7 +263,7 @@ Status FrontEnd::Parts::open_page() {
   }
   page_ = std::make_unique<io::Endpoint>(
       [this](const io::Endpoint::OverviewCallback& respond) {
-        core_->look([this, respond](Snapshot current) {
+        core_->request_snapshot([this, respond](Snapshot current) {
           asio::post(
               io_, [this, respond, snapshot = std::move(current)] { respond(overview(snapshot)); });
         });
@@ -295,18 +296,20 @@ void FrontEnd::Parts::on_home_update(ManagedHome& home, HomeUpdate update) {
   for (const std::string& name : home.duties.roots) {
     const auto stored_root = std::ranges::find_if(
         update.roots, [&](const ManagedRoot& root) { return root.root.name == name; });
-    const auto announced = told_.find(name);
+    const auto announced = announced_roots_.find(name);
     const bool is_found = stored_root != update.roots.end();
-    if (!is_found && announced == told_.end()) continue;
+    if (!is_found && announced == announced_roots_.end()) continue;
     Root root = is_found ? stored_root->root : announced->second;
     // Of a root that this pass did not find, nobody is known to answer.
     for (Member& member : root.members) member.answers = member.answers && is_found;
-    if (announced != told_.end() && is_same(announced->second, root)) continue;
-    told_.insert_or_assign(name, root);
-    core_->tell(RootKnown{std::move(root)});
+    if (announced != announced_roots_.end() && is_same(announced->second, root)) continue;
+    announced_roots_.insert_or_assign(name, root);
+    core_->post_event(RootKnown{std::move(root)});
   }
-  home.news = std::move(update);
-  const auto is_heard = [](const ManagedHome& candidate) { return candidate.news.has_value(); };
+  home.last_update = std::move(update);
+  const auto is_heard = [](const ManagedHome& candidate) {
+    return candidate.last_update.has_value();
+  };
   if (is_started_ || !std::ranges::all_of(homes_, is_heard)) return;
   is_started_ = true;
   core_->start();
@@ -327,7 +330,7 @@ void FrontEnd::Parts::on_certificate(Result<OwnCertificate> own) {
 }
 
 void FrontEnd::Parts::on_event(Event event) {
-  if (std::holds_alternative<SignatureMade>(event)) {
+  if (std::holds_alternative<SignatureCreated>(event)) {
     tally_.count({unix_ms(), status::Outcome::allowed, "", "an order's signature"}, std::nullopt);
   } else if (const auto* failed = std::get_if<SigningFailed>(&event)) {
     const auto code = failed->nodes.empty() ? std::nullopt : code_of_number(failed->nodes[0].code);
@@ -335,7 +338,7 @@ void FrontEnd::Parts::on_event(Event event) {
                   std::string(name(code.value_or(Code::too_few_nodes))), "an order's signature"},
                  std::nullopt);
   }
-  core_->tell(std::move(event));
+  core_->post_event(std::move(event));
 }
 
 status::Overview FrontEnd::Parts::overview(const Snapshot& snapshot) const {
@@ -347,8 +350,8 @@ status::Overview FrontEnd::Parts::overview(const Snapshot& snapshot) const {
   all.started_ms = started_ms_;
   all.tally = tally_;
   for (const ManagedHome& home : homes_) {
-    if (!home.news) continue;
-    const status::Overview& seen = home.news->seen;
+    if (!home.last_update) continue;
+    const status::Overview& seen = home.last_update->seen;
     all.roots.insert(all.roots.end(), seen.roots.begin(), seen.roots.end());
     all.extras.causes.insert(all.extras.causes.end(), seen.extras.causes.begin(),
                              seen.extras.causes.end());
@@ -363,7 +366,7 @@ status::Overview FrontEnd::Parts::overview(const Snapshot& snapshot) const {
 }
 
 void FrontEnd::Parts::refresh() {
-  for (const ManagedHome& home : homes_) home.keeper->hurry(HomeRefresher::Wanted::all);
+  for (const ManagedHome& home : homes_) home.refresher->hurry(HomeRefresher::Wanted::all);
   const auto* files = std::get_if<TlsFiles>(&config_.tls);
   if (files == nullptr) return;
   Result<OwnCertificate> own =
@@ -412,7 +415,7 @@ void CoreThread::start() {
   thread_ = std::thread([this] { run(); });
 }
 
-void CoreThread::tell(Event event) {
+void CoreThread::post_event(Event event) {
   {
     const std::lock_guard lock(mutex_);
     events_.push_back(std::move(event));
@@ -420,7 +423,7 @@ void CoreThread::tell(Event event) {
   changed_.notify_one();
 }
 
-void CoreThread::look(SnapshotCallback on_snapshot) {
+void CoreThread::request_snapshot(SnapshotCallback on_snapshot) {
   {
     const std::lock_guard lock(mutex_);
     polls_.push_back(std::move(on_snapshot));

@@ -18,8 +18,8 @@ using operations::CommandError;
 using operations::CommandResult;
 using namespace std::chrono_literals;
 
-constexpr rpc::Milliseconds keeper_timeout = 2s;  // with a node that hangs
-constexpr double keeper_timeout_s = 5;            // for a list, or a signature
+constexpr rpc::Milliseconds refresh_timeout = 2s;  // with a node that hangs
+constexpr double keeper_timeout_s = 5;             // for a list, or a signature
 constexpr auto pause_when_well = 5s;
 constexpr auto pause_when_unwell = 2s;
 constexpr auto shortest_pause = 250ms;  // strangers' orders can make it hurry
@@ -62,7 +62,7 @@ bool carry_handovers(rpc::NodeConnections& quorum, const rpc::UpdatedRoots& foun
     if (root.is_pinned) records.push_back(root.record);
   }
   const home::QuorumSnapshot snapshot = rpc::snapshot_of(records, found.answers);
-  rpc::ConnectedNodes connected(quorum, keeper_timeout);
+  rpc::ConnectedNodes connected(quorum, refresh_timeout);
   bool has_helped = false;
   for (const ceremony::EpochRecord& record : records)
     has_helped =
@@ -72,8 +72,8 @@ bool carry_handovers(rpc::NodeConnections& quorum, const rpc::UpdatedRoots& foun
 
 rpc::UpdatedRoots follow_roots(const operations::Client& client, rpc::NodeConnections& quorum) {
   return rpc::update_roots(
-      quorum, {client.known_roots(), client.roster(), keeper_timeout, rpc::NewRoots::pin},
-      rpc::describe(quorum, keeper_timeout, rpc::WaitPolicy::first_failure));
+      quorum, {client.known_roots(), client.roster(), refresh_timeout, rpc::NewRoots::pin},
+      rpc::describe(quorum, refresh_timeout, rpc::WaitPolicy::first_failure));
 }
 
 }  // namespace
@@ -134,12 +134,12 @@ bool HomeRefresher::make_pass(const Pass& pass) {
   for (const Misbehavior& lie : pass.lies) {
     std::set<frost::Identifier> honest;
     for (const signing::NodeReport& node : lie.nodes) {
-      if (node.conduct == signing::SignerStatus::answered) honest.insert(node.node);
+      if (node.status == signing::SignerStatus::answered) honest.insert(node.node);
     }
     for (const auto& [node, file] :
          operations::keep_evidence(*client, lie.record, lie.nodes, honest, {}))
-      say(Log::Level::error,
-          node + " sent a wrong partial signature; the proof is in " + file.string());
+      log_line(Log::Level::error,
+               node + " sent a wrong partial signature; the proof is in " + file.string());
   }
   HomeUpdate update = at_node(*client, **quorum, pass.wants_all);
   const std::vector<status::Problem> problems = status::problems_of(update.seen);
@@ -159,7 +159,7 @@ HomeUpdate HomeRefresher::at_node(Client& client, rpc::NodeConnections& quorum, 
   std::erase_if(found.roots, [&](const auto& entry) {
     return std::ranges::count(duties_.roots, entry.first) == 0;
   });
-  status::StatusReport report = status::judge(
+  status::StatusReport report = status::build_report(
       quorum.identity(), client.roster(), found, operations::now_s(),
       status::see_heads(client.home(), client.roster(), found.answers, before),
       status::blames_of(client.home(), client.roster()).value_or(status::BlameFiles{}));
@@ -225,7 +225,7 @@ CommandResult<ManagedRoot> HomeRefresher::managed_root(Client& client,
   std::vector<Member> members;
   for (std::size_t i = 0; i < root.members.size(); ++i) {
     members.push_back({root.members[i].name, record.members.members[i].identity.bytes(),
-                       root.members[i].is_usable && root.life.is_in_use()});
+                       root.members[i].is_usable && root.lifecycle.is_in_use()});
   }
   const auto cached = chains_.find(record.root_id());
   const CachedChain chain = cached == chains_.end() ? CachedChain() : cached->second;
@@ -239,14 +239,14 @@ CommandResult<Done> HomeRefresher::fetch_chain(Client& client,
                                                const ceremony::EpochRecord& record) {
   QUORATE_TRY(const x509::Issuer issuer, operations::x509_issuer(record));
   QUORATE_TRY(const operations::StoredChain stored_chain,
-              operations::fetch_x509_chain(client, record, keeper_timeout));
+              operations::fetch_x509_chain(client, record, refresh_timeout));
   CachedChain chain;
   if (stored_chain && !stored_chain->chain.certificates.empty()) {
     chain = {x509::intermediates(stored_chain->chain),
              common_validity(stored_chain->chain).valid_before};
     if (chain.sent.empty()) chain.sent = stored_chain->chain.certificates;  // an imported CA's own
   } else {
-    QUORATE_TRY(const auto own, operations::fetch_x509_root(client, record, keeper_timeout));
+    QUORATE_TRY(const auto own, operations::fetch_x509_root(client, record, refresh_timeout));
     chain = {{own.der},
              ending_of(own.validity.valid_before, issuer.terms, client.is_imported(record.root),
                        stored_chain)
@@ -279,14 +279,14 @@ void HomeRefresher::certify(Client& client, bool is_urgent) {
   if (!duties_.certifying) return;
   Certifying& duty = *duties_.certifying;
   const std::uint64_t now_ms = rpc::NodeConnections::now_ms();
-  if (duty.held && operations::now_s() < duty.held->due_s()) {
+  if (duty.certificate && operations::now_s() < duty.certificate->due_s()) {
     const auto record = client.known_roots().find(duty.source.root);
-    if (!record || x509::is_signed_by(duty.held->der, record->public_key())) return;
+    if (!record || x509::is_signed_by(duty.certificate->der, record->public_key())) return;
   }
   if (now_ms < certify_at_ms_ && !is_urgent) return;
   auto certificate = request_own_certificate(client, duty.source, duty.host, duty.file);
   if (certificate) {
-    duty.held = *certificate;
+    duty.certificate = *certificate;
     refused_since_ms_.reset();
     certify_at_ms_ = 0;
     return listener_.certified(*std::move(certificate));
@@ -300,7 +300,7 @@ void HomeRefresher::certify(Client& client, bool is_urgent) {
   listener_.certified(fail(Code::configuration, reason));
 }
 
-void HomeRefresher::say(Log::Level level, std::string_view line) const {
+void HomeRefresher::log_line(Log::Level level, std::string_view line) const {
   const std::uint64_t now_ms = rpc::NodeConnections::now_ms();
   std::erase_if(logged_at_ms_,
                 [&](const auto& entry) { return entry.second + repeat_after_ms < now_ms; });

@@ -45,7 +45,7 @@ class HomeRefresher final : operations::Observer {
     Source source;
     std::string host;
     std::filesystem::path file;
-    std::optional<OwnCertificate> held;  // which serves
+    std::optional<OwnCertificate> certificate;  // which serves
   };
   struct Duties {
     std::filesystem::path home;
@@ -89,11 +89,11 @@ class HomeRefresher final : operations::Observer {
   CommandResult<Done> fetch_chain(Client& client, const ceremony::EpochRecord& record);
   CommandResult<Done> fetch_lists(Client& client);
   void certify(Client& client, bool is_urgent);
-  void say(Log::Level level, std::string_view line) const;
+  void log_line(Log::Level level, std::string_view line) const;
 
   void progress(std::string_view /*line*/) const override {}
-  void note(std::string_view line) const override { say(Log::Level::info, line); }
-  void warn(std::string_view line) const override { say(Log::Level::warning, line); }
+  void note(std::string_view line) const override { log_line(Log::Level::info, line); }
+  void warn(std::string_view line) const override { log_line(Log::Level::warning, line); }
   void explain(const operations::CommandError& error) const override;
   CommandResult<Done> confirm(const operations::Question& question) const override;
 

@@ -26,9 +26,9 @@ std::vector<NodeFailure> complaints_in(const signing::Report& report) {
   using signing::SignerStatus;
   std::vector<NodeFailure> responses;
   for (const signing::NodeReport& node : report.nodes) {
-    if (node.conduct == SignerStatus::answered || node.conduct == SignerStatus::not_asked) continue;
+    if (node.status == SignerStatus::answered || node.status == SignerStatus::not_asked) continue;
     responses.push_back({node.name, node.code,
-                         node.reason.empty() ? std::string(name(node.conduct)) : node.reason,
+                         node.reason.empty() ? std::string(name(node.status)) : node.reason,
                          node.wait_s});
   }
   return responses;
@@ -73,7 +73,7 @@ void QuorumLinks::learn(const HomeUpdate& update) {
 
 void QuorumLinks::perform(const RequestStamp& call) {
   rpc::Link* const link = link_to(*quick_, call.node);
-  if (link == nullptr) return listener_.tell(not_in_roster(call.call));
+  if (link == nullptr) return listener_.on_event(not_in_roster(call.call));
   stamps_.stamp(*link, call.terms, rpc::Milliseconds(call.timeout_ms),
                 [this, id = call.call, node = call.node](rpc::AcmeAnswer answer) {
                   on_answer(id, node, std::move(answer));
@@ -82,8 +82,8 @@ void QuorumLinks::perform(const RequestStamp& call) {
 
 void QuorumLinks::perform(const RequestValidation& call) {
   rpc::Link* const link = link_to(*slow_, call.node);
-  if (link == nullptr) return listener_.tell(not_in_roster(call.call));
-  node_validations_.validate(*link, {call.order, call.place, call.method},
+  if (link == nullptr) return listener_.on_event(not_in_roster(call.call));
+  node_validations_.validate(*link, {call.order, call.name_index, call.method},
                              rpc::Milliseconds(call.timeout_ms),
                              [this, id = call.call, node = call.node](rpc::AcmeAnswer answer) {
                                on_answer(id, node, std::move(answer));
@@ -94,16 +94,16 @@ void QuorumLinks::on_answer(NodeCallId call, const NodeKey& node, rpc::AcmeAnswe
   const bool is_silent = std::holds_alternative<Error>(answer);
   if (std::exchange(is_silent_[node], is_silent) != is_silent) listener_.changed();
   if (auto* stamped = std::get_if<rpc::StampGiven>(&answer)) {
-    listener_.tell(Stamped{call, std::move(stamped->stamp), stamped->methods, stamped->views});
+    listener_.on_event(Stamped{call, std::move(stamped->stamp), stamped->methods, stamped->views});
   } else if (auto* result = std::get_if<encoding::Signed>(&answer)) {
-    listener_.tell(Validated{call, std::move(*result)});
+    listener_.on_event(Validated{call, std::move(*result)});
   } else if (auto* refused = std::get_if<rpc::AcmeRefusal>(&answer)) {
     if (signing::hints_at_another_epoch(refused->code) ||
         refused->code == number(Code::handover_pending))
       listener_.changed();
-    listener_.tell(Refused{call, refused->code, std::move(refused->reason), refused->wait_s});
+    listener_.on_event(Refused{call, refused->code, std::move(refused->reason), refused->wait_s});
   } else {
-    listener_.tell(Silent{call, std::get<Error>(answer).message});
+    listener_.on_event(Silent{call, std::get<Error>(answer).message});
   }
 }
 
@@ -120,7 +120,7 @@ void QuorumLinks::begin_waiting() {
     const NodeCallId call = next.call.call;
     const Status started = begin(std::move(next));
     if (!started)
-      listener_.tell(SigningFailed{call, {{"the front end", 0, started.error().message}}});
+      listener_.on_event(SigningFailed{call, {{"the front end", 0, started.error().message}}});
   }
 }
 
@@ -130,16 +130,16 @@ Status QuorumLinks::begin(Waiting waiting) {
   if (now_ms >= waiting.until_ms)
     return fail(Code::busy, "too many orders are waiting to be signed");
   const auto root = roots_.find(call.root);
-  std::set<ed25519::Point> witnesses;
-  for (const NodeKey& node : call.witnesses) {
-    if (const rpc::Link* link = link_to(*quick_, node)) witnesses.insert(link->node().identity);
+  std::set<ed25519::Point> validators;
+  for (const NodeKey& node : call.validators) {
+    if (const rpc::Link* link = link_to(*quick_, node)) validators.insert(link->node().identity);
   }
-  if (root == roots_.end() || witnesses.empty())
+  if (root == roots_.end() || validators.empty())
     return fail(Code::unknown_root,
                 "the front end no longer knows the order's root, or any of the nodes that "
                 "validated the order");
   const ceremony::EpochRecord& record = root->second.record;
-  auto signing = std::make_unique<rpc::Signing>(*quick_, record, std::move(witnesses));
+  auto signing = std::make_unique<rpc::Signing>(*quick_, record, std::move(validators));
   signing::Task task{record, quorum_, signing->names(), call.request_id,
                      std::move(call.to_be_signed)};
   task.blamed = root->second.blamed;
@@ -161,9 +161,9 @@ void QuorumLinks::on_end(NodeCallId call, rpc::SigningEnd& end) {
   if (std::ranges::any_of(nodes, [](const auto& node) { return node.evidence.has_value(); }))
     listener_.lied({followed.task().record, nodes});
   if (finished != nullptr) {
-    listener_.tell(SignatureMade{call, std::move(finished->signature)});
+    listener_.on_event(SignatureCreated{call, std::move(finished->signature)});
   } else {
-    listener_.tell(SigningFailed{call, complaints_in(failed->report)});
+    listener_.on_event(SigningFailed{call, complaints_in(failed->report)});
   }
   begin_waiting();
 }

@@ -18,7 +18,7 @@ namespace quorate::front_end {
 class QuorumLinks {
  public:
   struct Listener {
-    std::function<void(Event)> tell;
+    std::function<void(Event)> on_event;
     std::function<void()> changed;  // an answer hints that a root or a node is not as it was
     std::function<void(Misbehavior)> lied;
   };

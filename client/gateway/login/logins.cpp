@@ -144,11 +144,11 @@ void Logins::exchanged(std::uint64_t id, const Result<std::string>& token, Momen
   if (login == nullptr) return;
   if (!token) return fail_with(*login, token.error(), now);
   login->token = *token;
-  judge(id, *login, now);
+  validate_login(id, *login, now);
 }
 
-void Logins::judge(std::uint64_t id, Login& login, Moment now) {
-  auto token_facts = provider_.judge(login.token, login.flow.nonce, now);
+void Logins::validate_login(std::uint64_t id, Login& login, Moment now) {
+  auto token_facts = provider_.validate_token(login.token, login.flow.nonce, now);
   if (!token_facts && token_facts.error().code == Code::provider_pending) {
     return go_to(login, Step::waits_for_provider, limits_.work_ms, now);
   }
@@ -169,7 +169,7 @@ void Logins::go_on_with(std::uint64_t id, Login& login, Moment now) {
                         login.statement->identity == identity &&
                         (login.statement->access.version == 1 ||
                          login.statement->access.sub_groups == groups_of(*login.who)) &&
-                        now.steady_ms < login.statement->made_ms + limits_.statement_ms;
+                        now.steady_ms < login.statement->created_ms + limits_.statement_ms;
   if (is_bound) {
     go_to(login, Step::gathers, limits_.work_ms, now);
     tasks_.emplace_back(Gather{id, login.login_target, login.statement->payload, login.token,
@@ -236,7 +236,7 @@ Status Logins::fetched(std::uint64_t ticket, const Result<oidc::Documents>& answ
     if (login.token.empty()) {
       send_away(id, login, now);
     } else {
-      judge(id, login, now);
+      validate_login(id, login, now);
     }
   }
   return status;

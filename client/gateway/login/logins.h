@@ -73,7 +73,7 @@ struct Statement {
   Bytes payload;
   statement::Identity identity;
   statement::AccessPayload access;
-  std::uint64_t made_ms;
+  std::uint64_t created_ms;
 };
 
 // Who begins a login, and what for.
@@ -222,7 +222,7 @@ class Logins {
   void fail_with(Login& login, Failure failure, Moment now);
   void fail_with(Login& login, const Error& error, Moment now);
   void send_away(std::uint64_t id, Login& login, Moment now);
-  void judge(std::uint64_t id, Login& login, Moment now);
+  void validate_login(std::uint64_t id, Login& login, Moment now);
   void go_on_with(std::uint64_t id, Login& login, Moment now);
   void on_error(std::uint64_t id, Login& login, const std::string& error, Moment now);
 

@@ -55,7 +55,7 @@ struct StyledText {
   std::string_view style;
   std::string_view text;
 };
-StyledText words_of(Root::State state) {
+StyledText root_state_label(Root::State state) {
   switch (state) {
     case Root::State::awaited: return {"awaited", "is being asked"};
     case Root::State::vouched: return {"vouched", "vouches for you"};
@@ -70,7 +70,7 @@ std::string list_of(const std::vector<Root>& roots) {
   if (roots.empty()) return {};
   std::string out = "<ul>";
   for (const Root& root : roots) {
-    const StyledText label = words_of(root.state);
+    const StyledText label = root_state_label(root.state);
     out += "<li class=\"" + std::string(label.style) + "\">" + strong(root.name) + " <span>" +
            std::string(label.text) + "</span>";
     if (!root.code.empty()) out += " <code>" + escape(root.code) + "</code>";

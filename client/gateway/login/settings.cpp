@@ -75,7 +75,7 @@ Result<std::string> read_scopes(Section& section) {
 // `none` is what the second trip asks for by itself (OpenID Connect Core, section 3.1.2.1).
 Result<std::string> read_prompt(Section& section) {
   QUORATE_TRY(std::string prompt, section.text_or("prompt", ""));
-  const settings::Words known = {"login", "consent", "select_account"};
+  const settings::NameList known = {"login", "consent", "select_account"};
   const bool is_known = std::find(known.begin(), known.end(), prompt) != known.end();
   if (section.has("prompt") && !is_known) return section.expected_keyword("prompt", prompt, known);
   return prompt;
@@ -190,8 +190,8 @@ Result<oidc::Endpoints> Provider::endpoints(Moment now) {
   return fail(Code::provider_unavailable, name + " does not answer, or its response is invalid");
 }
 
-Result<statement::TokenFacts> Provider::judge(std::string_view token, std::string_view nonce,
-                                              Moment now) {
+Result<statement::TokenFacts> Provider::validate_token(std::string_view token,
+                                                       std::string_view nonce, Moment now) {
   const oidc::Verifier verifier(
       providers_, now,
       [this](const std::string& /*issuer*/, const std::string& subject) {
@@ -199,7 +199,7 @@ Result<statement::TokenFacts> Provider::judge(std::string_view token, std::strin
         return found == settings_.persons.end() ? std::nullopt : std::optional(found->second);
       },
       [](std::string_view /*token*/) { return false; });
-  return verifier.judge(token, nonce);
+  return verifier.validate_token(token, nonce);
 }
 
 Status Provider::fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer, Moment now) {

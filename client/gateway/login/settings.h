@@ -81,7 +81,8 @@ class Provider {
 
   // Whom a token names that was asked for with this nonce. Fails as oidc::Verifier does, with
   // `provider_pending` among its codes.
-  Result<statement::TokenFacts> judge(std::string_view token, std::string_view nonce, Moment now);
+  Result<statement::TokenFacts> validate_token(std::string_view token, std::string_view nonce,
+                                               Moment now);
 
   std::vector<oidc::Fetch> take_fetches() { return providers_.take_fetches(); }
   // After this, ask again for what was pending. The error is for the log.

@@ -36,11 +36,11 @@ net::Answer plain_answer(unsigned status, const std::string& line) {
 
 }  // namespace
 
-Gateway::Gateway(boost::asio::io_context& io, const Config& config, Authorizer& judge,
+Gateway::Gateway(boost::asio::io_context& io, const Config& config, Authorizer& authorizer,
                  Memory& memory, Clock clock, Limits limits)
     : io_(io),
       config_(config),
-      validator_(judge),
+      validator_(authorizer),
       memory_(memory),
       clock_(std::move(clock)),
       limits_(limits),
@@ -163,10 +163,11 @@ void Gateway::go_on(const std::shared_ptr<Evaluations>& evaluations, const std::
                     const Reply& reply) {
   while (auto question = evaluations->next()) {
     if (*question) {
-      return judge(**std::move(question), [this, evaluations, peer, reply](const Verdict& verdict) {
-        evaluations->add(verdict);
-        go_on(evaluations, peer, reply);
-      });
+      return submit_question(**std::move(question),
+                             [this, evaluations, peer, reply](const Verdict& verdict) {
+                               evaluations->add(verdict);
+                               go_on(evaluations, peer, reply);
+                             });
     }
     note(peer, Endpoint::authzen, question->error());
     evaluations->add(question->error());
@@ -184,8 +185,8 @@ void Gateway::call(const net::Request& request, Endpoint endpoint, Reply reply,
     if (question->wants_page) context.login = browsers_->login_url(*question->original, false);
     if (question->loads_tab) context.renewal = browsers_->login_url(*question->original, true);
   }
-  judge(*std::move(question), [context = std::move(context), reply = std::move(reply),
-                               admitted = std::move(admitted)](const Verdict& verdict) {
+  submit_question(*std::move(question), [context = std::move(context), reply = std::move(reply),
+                                         admitted = std::move(admitted)](const Verdict& verdict) {
     net::Answer answer = context.answer(verdict);
     if (admitted && verdict.kind == Verdict::Kind::allowed && answer.status == 200)
       return admitted(verdict);
@@ -198,7 +199,7 @@ void Gateway::reject_client(const VerdictCallback& on_verdict) {
   on_verdict({Verdict::Kind::unavailable});
 }
 
-void Gateway::judge(Question question, VerdictCallback on_verdict) {
+void Gateway::submit_question(Question question, VerdictCallback on_verdict) {
   {
     const std::lock_guard lock(mutex_);
     if (!is_stopping_ && waiting_.size() < limits_.waiting) {
@@ -258,10 +259,10 @@ void Gateway::serve(const std::vector<Waiting>& batch, const TrustState* trust_s
   if (trust_state != nullptr && verdicts.empty()) write_failed_s_ = clock_();
   for (std::size_t i = 0; i < batch.size(); ++i) {
     if (verdicts.empty() || verdicts[i].kind == Verdict::Kind::unavailable) {
-      reject_client(batch[i].judged);
+      reject_client(batch[i].on_verdict);
       continue;
     }
-    batch[i].judged(verdicts[i]);
+    batch[i].on_verdict(verdicts[i]);
   }
 }
 
@@ -287,7 +288,7 @@ std::vector<Verdict> Gateway::authorize_all(const std::vector<Waiting>& batch,
   std::vector<Verdict> verdicts;
   verdicts.reserve(batch.size());
   for (const Waiting& waiting : batch) {
-    verdicts.push_back(validator_.judge(waiting.question, trust_state, now_s));
+    verdicts.push_back(validator_.authorize(waiting.question, trust_state, now_s));
   }
   if (!memory_.commit()) return {};
   return verdicts;

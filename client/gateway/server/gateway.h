@@ -73,7 +73,7 @@ class Gateway final : public net::Service {
   using VerdictCallback = std::function<void(const Verdict&)>;
 
   // All of them outlive it. Until it has learned something everybody is told 503.
-  Gateway(boost::asio::io_context& io, const Config& config, Authorizer& judge, Memory& memory,
+  Gateway(boost::asio::io_context& io, const Config& config, Authorizer& authorizer, Memory& memory,
           Clock clock, Limits limits = default_limits());
   ~Gateway() override;
   Gateway(const Gateway&) = delete;
@@ -99,7 +99,7 @@ class Gateway final : public net::Service {
 
   // For whoever holds an attestation that nobody has shown yet, as the login pages do. `on_verdict`
   // is called on the judging thread, or at once where too many wait.
-  void judge(Question question, VerdictCallback on_verdict);
+  void submit_question(Question question, VerdictCallback on_verdict);
 
   // Answers what waits; later questions are told 503. Returns when the thread has ended.
   void stop();
@@ -107,7 +107,7 @@ class Gateway final : public net::Service {
  private:
   struct Waiting {
     Question question;
-    VerdictCallback judged;
+    VerdictCallback on_verdict;
   };
   struct Pages {
     std::string prefix;

@@ -86,14 +86,15 @@ std::string format_grants(const Config& config, const std::optional<login::Setti
     }
   }
   if (found.sources.empty()) return printable_lines(text);
-  OffersByAudience offers = {{config.name, attest::offers_for(found.said, config.name)}};
+  OffersByAudience offers = {
+      {config.name, attest::offers_for(found.node_constraints, config.name)}};
   for (const attestation::Site& site : config.bearer_sites)
-    offers[site.url] = attest::offers_for(found.said, site.url);
+    offers[site.url] = attest::offers_for(found.node_constraints, site.url);
   for (const Route& route : config.routes) {
     if (!route.is_public()) text += format_route_grants(route, config, offers);
   }
   std::set<std::string> older;
-  for (const attest::NodeConstraints& node : found.said) {
+  for (const attest::NodeConstraints& node : found.node_constraints) {
     for (const rpc::AccessProfile& profile : node.terms.profiles) older.insert(profile.name);
   }
   if (!older.empty())

@@ -178,8 +178,8 @@ void LoginPages::admit(const Gather& task, const std::string& envelope) {
   question.resource = task.login_target.resource;
   question.action = task.login_target.action;
   question.new_login = gateway::NewLogin{envelope, task.thumbprint};
-  gateway_.judge(std::move(question), [this, id = task.login,
-                                       envelope](const gateway::Verdict& verdict) {
+  gateway_.submit_question(std::move(question), [this, id = task.login,
+                                                 envelope](const gateway::Verdict& verdict) {
     std::variant<std::string, Failure> outcome = envelope;
     if (verdict.kind == gateway::Verdict::Kind::refused) {
       outcome = Failure{verdict.reason, "The roots vouch for you, but this gateway denied access"};

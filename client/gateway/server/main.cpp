@@ -98,7 +98,7 @@ int answer_check(CheckOptions options) {
     }
     const auto checked = quorate::gateway::check_sshd(options.sshd);
     if (!checked) return report(checked.error());
-    output += checked->words;
+    output += checked->report_text;
     is_closed = checked->is_closed;
   }
   static_cast<void>(std::fputs(output.c_str(), stdout));

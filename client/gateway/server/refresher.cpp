@@ -30,7 +30,7 @@ Result<std::string> read_file(const std::string& path) {
   return read_path(path, largest_file, Pipes::refused);
 }
 
-std::uint64_t newest_version(const TrustKeeper& trust) {
+std::uint64_t newest_version(const TrustTracker& trust) {
   const auto& links = trust.chain().links();
   return links.empty() ? 0 : links.back().contents.version;
 }
@@ -118,7 +118,7 @@ void Refresher::take(Kind kind, const std::string& name, const std::string& text
   // The other half is kept as well, so that a restart finds the split again.
   if (!was_split && trust_->chain().split()) update.bundles.push_back(text);
   if (!accepted) return complain(name + ": " + accepted.error().message);
-  if (*accepted == TrustKeeper::Taken::nothing) return;
+  if (*accepted == TrustTracker::Taken::nothing) return;
   (kind == Kind::bundle ? update.bundles : update.lists).push_back(text);
   log_("took " + name +
        (kind == Kind::bundle ? ", version " + std::to_string(newest_version(*trust_))
@@ -171,7 +171,7 @@ Status Refresher::fetch_batch(const statement::Hash& hash, TrustUpdates& update)
     return fail(Code::malformed, name + " is damaged: it has another hash");
   const auto accepted = trust_->take_batch(bytes_of(text));
   if (!accepted) return fail(accepted.error().code, name + ": " + accepted.error().message);
-  if (*accepted == TrustKeeper::Taken::nothing) return Done{};
+  if (*accepted == TrustTracker::Taken::nothing) return Done{};
   update.batches.push_back(to_hex(bytes_of(text)));
   log_("took " + name);
   return Done{};
@@ -193,7 +193,7 @@ void Refresher::poll_batches(TrustUpdates& update) {
   if (!reason.empty()) complain(reason + "`quorate trust update --to DIR` writes the batches");
 }
 
-Refresher::TrustUpdates Refresher::look() {
+Refresher::TrustUpdates Refresher::poll_trust() {
   TrustUpdates update;
   if (!trust_) return update;
   poll_bundles(update);
@@ -208,11 +208,11 @@ Refresher::TrustUpdates Refresher::look() {
 }
 
 Refresher::TrustUpdates Refresher::poll_nodes_and_files() {
-  if (!trust_ || config_.trust->quorum.empty()) return look();
+  if (!trust_ || config_.trust->quorum.empty()) return poll_trust();
   const std::uint64_t requested_s = unix_s();
   const auto fetched =
       operations::fetch_for_gateway(folder_ / config_.trust->quorum, config_.trust->first);
-  TrustUpdates update = look();
+  TrustUpdates update = poll_trust();
   if (!fetched) {
     complain("the nodes don't confirm the revocation list: " + fetched.error().what);
     return update;
@@ -282,7 +282,7 @@ Result<std::shared_ptr<const TrustState>> Refresher::begin(Memory& memory) {
 
 Result<std::shared_ptr<const TrustState>> Refresher::peek() {
   QUORATE_CHECK(read_policy());
-  look();
+  poll_trust();
   return know();
 }
 

@@ -63,7 +63,7 @@ class Refresher final : public GatewayObserver {
   void stop();
 
  private:
-  using Kind = TrustKeeper::Kind;
+  using Kind = TrustTracker::Kind;
   struct TrustUpdates {
     std::vector<std::string> bundles;
     std::vector<std::string> lists;
@@ -82,7 +82,7 @@ class Refresher final : public GatewayObserver {
   Result<std::string> read_trust(const std::string& name);
   Result<std::shared_ptr<const TrustState>> know();
   Status read_policy();
-  TrustUpdates look();
+  TrustUpdates poll_trust();
   TrustUpdates poll_nodes_and_files();
   void poll_bundles(TrustUpdates& update);
   void poll_batches(TrustUpdates& update);
@@ -102,7 +102,7 @@ class Refresher final : public GatewayObserver {
   const std::filesystem::path folder_;
   const Log log_;
   PolicyText policy_;
-  std::optional<TrustKeeper> trust_;
+  std::optional<TrustTracker> trust_;
   Confirmation confirmation_;
   TrustUpdates unkept_;                       // taken, and not yet durable
   std::set<std::string> complaints_;          // of this refresh

@@ -111,7 +111,7 @@ Result<Bytes> write(const Params& params, const std::string& audience, const Cho
 
 std::vector<attest::Offer> login_offers(const attest::Found& found, const gateway::Config& config,
                                         const Settings& login) {
-  std::vector<attest::Offer> offers = attest::offers_for(found.said, config.name);
+  std::vector<attest::Offer> offers = attest::offers_for(found.node_constraints, config.name);
   std::erase_if(offers, [&](const attest::Offer& offer) {
     return offer.profile.client_url != login.provider.identifier ||
            offer.profile.client_id != login.provider.audience ||

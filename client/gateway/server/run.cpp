@@ -262,7 +262,7 @@ std::string line_of(const Route& route) {
          "\n";
 }
 
-std::string places(const Config& config, const std::filesystem::path& folder) {
+std::string listen_addresses_text(const Config& config, const std::filesystem::path& folder) {
   const std::string socket =
       config.socket_file.empty() ? "" : absolute_socket(config, folder).string();
   if (config.listen_port == 0) return socket;
@@ -323,7 +323,7 @@ Result<fs::path> socket_of(const fs::path& file) {
 
 std::string formatted(const Config& config, const TrustState& trust_state,
                       const std::filesystem::path& folder, std::uint64_t now_s) {
-  std::string out = config.name + ", asked at " + places(config, folder) + "\n\n";
+  std::string out = config.name + ", asked at " + listen_addresses_text(config, folder) + "\n\n";
   for (const Route& route : config.routes) out += line_of(route);
   out += "  anything else   nobody\n";
   if (config.ssh) {

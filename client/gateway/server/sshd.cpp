@@ -182,9 +182,9 @@ class Reader {
 
 // One of the ways that `AuthenticationMethods` names is enough to get in.
 void Reader::inspect_methods() {
-  const Words ways = words_of(value("authenticationmethods"));
-  if (ways != Words{"any"}) {
-    for (const std::string& method_list : ways) {
+  const Words method_lists = words_of(value("authenticationmethods"));
+  if (method_lists != Words{"any"}) {
+    for (const std::string& method_list : method_lists) {
       if (("," + method_list + ",").find(",publickey,") == std::string::npos) {
         add("`AuthenticationMethods` accepts `" + method_list + "` without a certificate",
             {methods});

@@ -20,7 +20,7 @@ struct SshdCheckParams {
 };
 
 struct SshdChecked {
-  std::string words;
+  std::string report_text;
   bool is_closed = false;  // but for the gateway's own door
 };
 

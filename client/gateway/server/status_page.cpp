@@ -32,7 +32,7 @@ std::vector<status::Document> documents_of(const TrustState& trust_state) {
 constexpr std::chrono::seconds node_timeout(3);  // stopping may take a few times as long
 
 // The page shows a member that the roster lacks, and a node that turns the gateway away.
-Result<std::shared_ptr<rpc::RosterUpdater>> open_keeper(const home::Home& home) {
+Result<std::shared_ptr<rpc::RosterUpdater>> open_roster_updater(const home::Home& home) {
   return rpc::RosterUpdater::open(home, {[](const std::string&) {}, [](const rpc::Unknown&) {}});
 }
 
@@ -121,34 +121,35 @@ status::Overview StatusPage::overview() const {
 struct Quorums::Watched {
   home::Home home;
   ed25519::SigningKey identity;
-  std::shared_ptr<rpc::RosterUpdater> keeper;
+  std::shared_ptr<rpc::RosterUpdater> updater;
 
   static Result<std::unique_ptr<Watched>> open(const home::Path& folder) {
     const home::Home home(folder);
-    QUORATE_TRY(auto keeper, open_keeper(home));
+    QUORATE_TRY(auto updater, open_roster_updater(home));
     SystemEntropy entropy;
     QUORATE_TRY(ed25519::SigningKey identity,
                 home::load_or_create_identity(home.identity(), entropy));
-    return std::make_unique<Watched>(Watched{home, std::move(identity), std::move(keeper)});
+    return std::make_unique<Watched>(Watched{home, std::move(identity), std::move(updater)});
   }
 
   // Each look reads the roster and connects anew, as a command does: no loop runs between looks.
   // While the roster can't be read, the last one serves.
-  void look(status::Overview& seen) {
-    if (auto newer = open_keeper(home)) keeper = *std::move(newer);
-    const auto quorum = rpc::NodeConnections::make(identity, keeper->roster().nodes);
+  void add_to_overview(status::Overview& seen) {
+    if (auto newer = open_roster_updater(home)) updater = *std::move(newer);
+    const auto quorum = rpc::NodeConnections::make(identity, updater->roster().nodes);
     if (!quorum) return;
-    (*quorum)->keep_roster(keeper);
+    (*quorum)->keep_roster(updater);
     const home::SeenNotes before = home::SeenLedgers(home).notes();
-    const rpc::UpdatedRoots found = status::inspect(**quorum, home, keeper->roster(), node_timeout);
-    const home::Roster& roster = keeper->roster();  // with what that has learned
+    const rpc::UpdatedRoots found =
+        status::inspect(**quorum, home, updater->roster(), node_timeout);
+    const home::Roster& roster = updater->roster();  // with what that has learned
     const std::uint64_t now_s = unix_s();
     // What can't be read of the home is left out: the nodes' own words still count.
     const auto blames = status::blames_of(home, roster);
     const status::StatusReport report =
-        status::judge(identity.public_key(), roster, found, now_s,
-                      status::see_heads(home, roster, found.answers, before),
-                      blames.value_or(status::BlameFiles{}));
+        status::build_report(identity.public_key(), roster, found, now_s,
+                             status::see_heads(home, roster, found.answers, before),
+                             blames.value_or(status::BlameFiles{}));
     status::show(report, home, roster, seen);
   }
 };
@@ -180,9 +181,9 @@ void Quorums::run() {
   while (!is_stopping_) {
     lock.unlock();
     status::Overview seen;
-    for (const auto& watcher : watched_) watcher->look(seen);
+    for (const auto& watcher : watched_) watcher->add_to_overview(seen);
     std::ranges::stable_sort(seen.roots, {}, [](const status::Root& root) {
-      return std::pair(!root.life.is_in_use(), root.spare());
+      return std::pair(!root.lifecycle.is_in_use(), root.spare());
     });
     // Not std::ranges': clang 14 does not compile what libstdc++ 12 has there.
     std::stable_partition(seen.nodes.begin(), seen.nodes.end(), [](const status::Node& node) {

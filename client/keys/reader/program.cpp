@@ -71,9 +71,9 @@ Status answer_in_mode(std::string_view mode, const char* path, std::string_view 
 }  // namespace
 }  // namespace quorate::keys
 
-int main(int count, char** words) {
+int main(int count, char** argv) {
   using namespace quorate::keys;
-  const std::string_view mode = count == 4 ? words[3] : "";
+  const std::string_view mode = count == 4 ? argv[3] : "";
   const bool is_rsa = mode == "rsa" || mode == "openpgp-rsa";
   if ((count != 3 && !is_rsa) || !is_pipe(STDIN_FILENO) || !is_pipe(STDOUT_FILENO)) {
     std::cerr << "quorate-read-key is a part of `quorate root import`: use that. It writes a "
@@ -84,7 +84,7 @@ int main(int count, char** words) {
   // pipe.
   const quorate::OpenFile silence(::open("/dev/null", O_WRONLY));
   ::dup2(silence.number(), STDERR_FILENO);
-  const quorate::Status is_sent = answer_in_mode(mode, words[1], words[2]);
+  const quorate::Status is_sent = answer_in_mode(mode, argv[1], argv[2]);
   // Without handlers at exit: LeakSanitizer's can't look into a process that is not dumpable.
   ::_exit(is_sent ? 0 : 1);
 }

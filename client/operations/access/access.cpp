@@ -176,7 +176,8 @@ class AccessRun {
 
   // The widest first.
   CommandResult<std::vector<attest::Offer>> offers_in(const attest::Found& found) const {
-    std::vector<attest::Offer> offers = attest::offers_for(found.said, target_.site.url);
+    std::vector<attest::Offer> offers =
+        attest::offers_for(found.node_constraints, target_.site.url);
     const auto twice = std::ranges::adjacent_find(
         offers, {}, [](const attest::Offer& offer) { return offer.profile.name; });
     if (twice != offers.end())

@@ -57,7 +57,7 @@ CommandResult<FetchedTrust> fetch_for_gateway(const Path& home, const statement:
   QUORATE_TRY(const ListRoot root, fetch_lists(client, ""));
   const revocation::ListExchange& exchange = root.lists->exchange();
   const statement::RootId id = root.record.root_id();
-  FetchedTrust fetched{root.held->newest_bundle()->hash, exchange.highest_number(id),
+  FetchedTrust fetched{root.trust_store->newest_bundle()->hash, exchange.highest_number(id),
                        exchange.roots_in_force(root.record).contains(id),
                        exchange.entries_in_force(root.record)};
   std::erase_if(fetched.entries, [](const statement::RevocationEntry& entry) {

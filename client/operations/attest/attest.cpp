@@ -135,8 +135,8 @@ CommandResult<attest::Params> params_of(const home::Home& home, const AttestPara
   payload_params.key_kind = key.kind;
   payload_params.key = key.thumbprint;
   payload_params.nonce = optional(params.nonce);
-  if (!params.life.empty()) {
-    QUORATE_TRY(const std::uint64_t lifetime_s, parse_period(params.life));
+  if (!params.lifetime.empty()) {
+    QUORATE_TRY(const std::uint64_t lifetime_s, parse_period(params.lifetime));
     payload_params.ttl_s = lifetime_s;
   }
   return payload_params;
@@ -146,7 +146,7 @@ CommandResult<attestation::Envelope> compose(const home::Home& home, const Attes
                                              const Found& found) {
   const Result<attest::AgreedConstraints> constraints = attest::terms_of(found, params.profile);
   if (!constraints) {
-    const bool is_nobody_there = found.said.empty() && !found.missing.empty();
+    const bool is_nobody_there = found.node_constraints.empty() && !found.missing.empty();
     return command_error(constraints.error(),
                          is_nobody_there ? "`quorate status` shows which nodes answer"
                                          : "name a profile with --profile; operators add "

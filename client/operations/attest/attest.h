@@ -21,7 +21,7 @@ struct AttestParams {
   std::string provider_subject;
   std::string key;  // see read_possessed_key()
   std::string nonce;
-  std::string life;
+  std::string lifetime;
   std::string profile;
   std::vector<std::string> quorums;   // homes of other quorums: HOME or NAME=HOME
   std::vector<std::string> vouchers;  // keys of people who are roots of the policy

@@ -12,7 +12,8 @@ void BackgroundIndexer::offer(const audit::LedgerCopy& ledger_copy,
                               const audit::Frontier& appended) {
   Draft& draft = drafts_[ledger_copy.node()];
   const audit::Mark& begin = draft.end ? *draft.end : ledger_copy.mark();
-  if (draft.is_discarded || appended.size() < begin.held.frontier.size() + part_records_) return;
+  if (draft.is_discarded || appended.size() < begin.position.frontier.size() + part_records_)
+    return;
   if (draft.folder.empty()) {
     std::string name = ledger_copy.index_folder() / "pulling-XXXXXX";
     if (!home::make_folder(ledger_copy.index_folder()) || ::mkdtemp(name.data()) == nullptr)
@@ -41,7 +42,7 @@ void BackgroundIndexer::index_queued_parts() {
     if (!draft->is_discarded && !index::Index::write_part(snapshot, begin, draft->folder))
       draft->is_discarded = true;
     draft->records_done +=
-        snapshot.mark().held.frontier.size() - (begin ? begin->held.frontier.size() : 0);
+        snapshot.mark().position.frontier.size() - (begin ? begin->position.frontier.size() : 0);
     lock.lock();
   }
   --busy_threads_;
@@ -57,7 +58,7 @@ void BackgroundIndexer::finish(const audit::LedgerCopy& ledger_copy,
   Draft& draft = drafts_[ledger_copy.node()];
   if (draft.folder.empty()) return;
   if (!draft.is_discarded)
-    queue_part(draft, ledger_copy.snapshot(ledger_copy.mark().held.frontier));
+    queue_part(draft, ledger_copy.snapshot(ledger_copy.mark().position.frontier));
   for (std::future<void>& thread : std::exchange(threads_, {})) {
     while (thread.wait_for(std::chrono::seconds(1)) == std::future_status::timeout) {
       if (progress) progress(draft.records_done);

@@ -29,9 +29,9 @@ struct Wanted {
 CommandResult<std::uint64_t> parse_since(const std::string& text) {
   if (text.empty()) return std::uint64_t{0};
   const std::uint64_t now = now_s();
-  constexpr std::uint64_t most_days = 366;
+  constexpr std::uint64_t max_days = 366;
   const Result<std::uint64_t> period =
-      parse_days(text.starts_with('-') ? text.substr(1) : text, most_days);
+      parse_days(text.starts_with('-') ? text.substr(1) : text, max_days);
   if (period) return (now - std::min(now, *period)) * 1000;
   // -V takes M for minutes, and here it could be months.
   if (text.find('M') != std::string::npos) return usage("--since: " + period.error().message);
@@ -80,7 +80,7 @@ bool fits(const ledger::Record& record, const Wanted& wanted, const audit::Texts
   if (!wanted.who) return true;
   const Persons persons = persons_of(*verdict, texts);
   const auto is_meant = [&](const std::string& name) { return wanted.who->contains(name); };
-  return std::ranges::any_of(persons.asked, is_meant) ||
+  return std::ranges::any_of(persons.requesters, is_meant) ||
          std::ranges::any_of(persons.approved, is_meant);
 }
 

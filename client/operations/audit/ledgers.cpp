@@ -22,7 +22,7 @@ namespace {
 // The first line of a note is its origin, which has the quorum's name of that time.
 Result<ledger::Checkpoint> checkpoint_of(const audit::LedgerCopy& ledger_copy,
                                          const ed25519::Point& identity) {
-  const std::string& note = ledger_copy.mark().held.note;
+  const std::string& note = ledger_copy.mark().position.note;
   return ledger::open_note(note, note.substr(0, note.find('\n')), identity);
 }
 
@@ -74,7 +74,7 @@ Result<NodeLedgerCopy> open_signed_copy(const Path& folder, const std::string& n
   const std::optional<ed25519::Point> identity = signer_of(ledger_copy, roster);
   if (!identity) return fail(Code::signature_invalid, "its node has not signed its checkpoint");
   QUORATE_TRY(const ledger::Checkpoint checkpoint, checkpoint_of(ledger_copy, *identity));
-  if (ledger_copy.mark().held.frontier.tree() != checkpoint.tree)
+  if (ledger_copy.mark().position.frontier.tree() != checkpoint.tree)
     return fail(Code::malformed, "its records are not those that were pulled");
   std::error_code failed;
   if (std::filesystem::file_size(ledger_copy.leaves_file(), failed) <
@@ -90,7 +90,7 @@ Status check_records(const audit::LedgerCopy& ledger_copy) {
   QUORATE_TRY(audit::Leaves leaves, ledger_copy.leaves());
   for (audit::Frontier frontier;;) {
     QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
-    if (!leaf && frontier == ledger_copy.mark().held.frontier) return Done{};
+    if (!leaf && frontier == ledger_copy.mark().position.frontier) return Done{};
     if (!leaf) return fail(Code::malformed, "its records are not those that were pulled");
     frontier.add(ledger::leaf_hash(*leaf));
   }
@@ -105,10 +105,10 @@ std::string damage_of(Path file, const Error& error) {
   return "the copy " + display(file) + ".* is damaged: " + error.message + how_to_replace(file);
 }
 
-void tell_progress(const Client& client, const char* verb, const audit::LedgerCopy& copy,
-                   std::uint64_t done) {
+void report_progress(const Client& client, const char* verb, const audit::LedgerCopy& copy,
+                     std::uint64_t done) {
   client.observer().progress(verb + copy.node() + ": " + std::to_string(done) + " of " +
-                             std::to_string(copy.mark().held.frontier.size()) + " records");
+                             std::to_string(copy.mark().position.frontier.size()) + " records");
 }
 
 }  // namespace
@@ -169,7 +169,8 @@ std::string root_name(const RootNames& roots, const ledger::Hash& root_id) {
 Persons persons_of(const ledger::Verdict& verdict, const audit::Texts& texts) {
   Persons persons;
   for (const ledger::SeenEvidence& evidence : verdict.evidence) {
-    auto& names = evidence.type == statement::approval_evidence ? persons.approved : persons.asked;
+    auto& names =
+        evidence.type == statement::approval_evidence ? persons.approved : persons.requesters;
     std::string name = audit::name_behind(texts, evidence.person);
     if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
   }
@@ -227,7 +228,7 @@ audit::Node owner_of(const audit::LedgerCopy& ledger_copy, const home::Roster& r
   const std::optional<ed25519::Point> signer = signer_of(ledger_copy, roster);
   const home::RosterNode* node = signer ? roster.find(*signer) : roster.find(ledger_copy.node());
   if (node != nullptr) return audit_node(roster, *node);
-  const std::string& note = ledger_copy.mark().held.note;
+  const std::string& note = ledger_copy.mark().position.note;
   // Its cosigner's key is not known any more, and is not needed to read its own ledger.
   return {ledger_copy.node(), note.substr(0, note.find('\n')), signer.value(), signer.value()};
 }
@@ -258,7 +259,7 @@ void check_all_records(LedgerCopies& copies) {
 
 index::Index::Progress indexing_progress(const Client& client,
                                          const audit::LedgerCopy& ledger_copy) {
-  return [&](std::uint64_t done) { tell_progress(client, "indexing ", ledger_copy, done); };
+  return [&](std::uint64_t done) { report_progress(client, "indexing ", ledger_copy, done); };
 }
 
 Result<index::Index> open_index(const Client& client, const audit::LedgerCopy& ledger_copy) {
@@ -313,7 +314,7 @@ Status RecordReader::read(const audit::LedgerCopy& copy, const Take& on_record) 
       on_record({copy.node(), number, std::move(record)}, texts);
     });
   }
-  QUORATE_TRY(audit::Texts texts, audit::Texts::open(copy, copy.room()));
+  QUORATE_TRY(audit::Texts texts, audit::Texts::open(copy, copy.spill_capacity()));
   QUORATE_TRY(audit::Leaves leaves, copy.leaves());
   for (std::uint64_t number = 0;; ++number) {
     QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
@@ -321,7 +322,7 @@ Status RecordReader::read(const audit::LedgerCopy& copy, const Take& on_record) 
     Result<ledger::Leaf> decoded = ledger::decode_leaf(*leaf);
     if (decoded) on_record({copy.node(), number, std::move(decoded->record)}, texts);
     QUORATE_CHECK(texts.release());
-    if (number > 0 && number % 262'144 == 0) tell_progress(client_, "reading ", copy, number);
+    if (number > 0 && number % 262'144 == 0) report_progress(client_, "reading ", copy, number);
   }
 }
 

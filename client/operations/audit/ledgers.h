@@ -81,7 +81,7 @@ struct RecordNames {
 
 // Who asked and who approved, as the node calls them; `erased` for a name that the node erased.
 struct Persons {
-  std::vector<std::string> asked;
+  std::vector<std::string> requesters;
   std::vector<std::string> approved;
 };
 Persons persons_of(const ledger::Verdict& verdict, const audit::Texts& texts);

@@ -107,7 +107,7 @@ std::uint64_t size_of_rest(const audit::LedgerCopy& ledger_copy) {
 bool crowds_the_disk(const audit::LedgerCopy& ledger_copy) {
   std::error_code ignored;  // then all figures are the largest
   return size_of_rest(ledger_copy) >
-         std::filesystem::space(ledger_copy.room().folder, ignored).available;
+         std::filesystem::space(ledger_copy.spill_capacity().folder, ignored).available;
 }
 
 // Why this pull leaves the copy as it is.
@@ -115,7 +115,8 @@ std::optional<Error> reason_to_leave(const audit::LedgerCopy& ledger_copy, const
                                      PullTime time) {
   constexpr std::uint64_t hashed_in_a_moment = std::uint64_t{64} << 20;
   if (!locks.contains(ledger_copy.node()))
-    return Error{Code::busy, "another command is pulling it into " + ledger_copy.room().folder};
+    return Error{Code::busy,
+                 "another command is pulling it into " + ledger_copy.spill_capacity().folder};
   if (time == PullTime::limited && size_of_rest(ledger_copy) > hashed_in_a_moment)
     return Error{Code::timed_out,
                  "there is not enough time to resume a long pull that was interrupted"};
@@ -145,7 +146,7 @@ class Pulling {
     for (Puller& puller : pullers_) {
       finish_indexing(puller);
       if (is_audit_ && puller.report.is_up_to_date) index(puller.replica);
-      puller.report.size = puller.replica.mark().held.frontier.size();
+      puller.report.size = puller.replica.mark().position.frontier.size();
       report_.nodes.push_back(std::move(puller.report));
     }
     return std::move(report_);
@@ -190,7 +191,7 @@ class Pulling {
       wait_for_arrival();
       for (; !arrivals_.empty(); arrivals_.pop_front()) take(arrivals_.front());
       give_up_late_ones();
-      tell_and_note();
+      report_and_save_progress();
     }
     for (Puller& puller : pullers_) puller.link->forget();
   }
@@ -206,9 +207,9 @@ class Pulling {
     while (const std::optional<audit::HistoryCall> next = puller.pull.next()) {
       puller.link->call(
           rpc::history_call(*next, form),
-          [this, &puller, asked = *next](const wire::v1::Answer& answer) {
+          [this, &puller, sent_call = *next](const wire::v1::Answer& answer) {
             arrivals_.push_back(
-                {&puller, asked, answer.has_refused(), rpc::decode_history(answer)});
+                {&puller, sent_call, answer.has_refused(), rpc::decode_history(answer)});
           },
           free_lane(*puller.link));
     }
@@ -272,8 +273,8 @@ class Pulling {
   }
 
   // About once a second, which is also what a kill costs.
-  void tell_and_note() {
-    if (Clock::now() - told_ < std::chrono::seconds(1)) return;
+  void report_and_save_progress() {
+    if (Clock::now() - last_progress_at_ < std::chrono::seconds(1)) return;
     for (Puller& puller : pullers_) {
       if (!puller.is_busy() || puller.pull.target_size() == 0) continue;
       client_.observer().progress("pulling " + puller.node.name + ": " +
@@ -284,7 +285,7 @@ class Pulling {
         give_up(puller, noted.error());
       }
     }
-    told_ = Clock::now();
+    last_progress_at_ = Clock::now();
   }
 
   void keep_and_unlock(Puller& puller) {
@@ -300,7 +301,7 @@ class Pulling {
       (void)(is_dropped ? puller.replica.drop_progress() : puller.replica.note_progress());
       return Done{};
     }
-    const std::uint64_t before = puller.replica.mark().held.frontier.size();
+    const std::uint64_t before = puller.replica.mark().position.frontier.size();
     if (puller.pull.finding()) {
       (void)puller.replica.drop_progress();  // nothing reads what it would leave
       audit::Finding finding = *puller.pull.finding();
@@ -309,15 +310,16 @@ class Pulling {
       }
       return found(puller, std::move(finding));
     }
-    if (is_audit_ || puller.pull.held().note != puller.replica.mark().held.note) {
-      if (const Status stored = puller.replica.keep(puller.pull.held(), puller.began_s); !stored) {
+    if (is_audit_ || puller.pull.position().note != puller.replica.mark().position.note) {
+      if (const Status stored = puller.replica.keep(puller.pull.position(), puller.began_s);
+          !stored) {
         give_up(puller, stored.error());
         return stored;
       }
     }
-    puller.report.grown = puller.replica.mark().held.frontier.size() - before;
+    puller.report.grown = puller.replica.mark().position.frontier.size() - before;
     puller.report.is_up_to_date = true;
-    const std::string& note = puller.replica.mark().held.note;
+    const std::string& note = puller.replica.mark().position.note;
     auto shrunk = compare_with_seen(client_, puller.node, note, seen_before_);
     return shrunk ? found(puller, *std::move(shrunk)) : Done{};
   }
@@ -340,7 +342,7 @@ class Pulling {
   Status show_difference(Puller& puller, audit::Finding& finding) {
     if (!puller.replica.is_pulled()) return Done{};
     QUORATE_TRY(audit::Leaves local_leaves, puller.replica.leaves());
-    const std::uint64_t size = puller.replica.mark().held.frontier.size();
+    const std::uint64_t size = puller.replica.mark().position.frontier.size();
     for (std::uint64_t index = 0; index < size;) {
       const audit::HistoryCall next{index, audit::leaves_per_call, 0};
       const Answers answers = call({{puller.link, rpc::history_call(next)}});
@@ -404,7 +406,7 @@ class Pulling {
         const bool is_sound = !of.report.problem && !by.report.problem && !of.pull.finding();
         if (!is_sound || !of.replica.is_pulled()) continue;
         pairs.push_back(
-            {&of, &by, audit::Cosigning(of.node, by.node, of.replica.mark().held.note), {}});
+            {&of, &by, audit::Cosigning(of.node, by.node, of.replica.mark().position.note), {}});
       }
       for (int attempt = 0; attempt < cosigning_attempts && !pairs.empty(); ++attempt) {
         request_cosignatures(pairs);
@@ -428,14 +430,16 @@ class Pulling {
       questions.push_back({pair.by->link, rpc::cosign_call(pair.cosigning.call())});
     }
     const Answers answers = call(std::move(questions));
-    for (std::size_t i = 0; i < pairs.size(); ++i) settle(pairs[i], judge(pairs[i], answers[i]));
+    for (std::size_t i = 0; i < pairs.size(); ++i)
+      settle(pairs[i], evaluate_pair(pairs[i], answers[i]));
     std::erase_if(pairs, [](const CosignPair& pair) { return !pair.needs_proof_from; });
   }
 
-  Result<audit::CosignOutcome> judge(CosignPair& pair, const Result<wire::v1::Answer>& answer) {
+  Result<audit::CosignOutcome> evaluate_pair(CosignPair& pair,
+                                             const Result<wire::v1::Answer>& answer) {
     if (!answer) return Unexpected<Error>(answer.error());
     QUORATE_TRY(const wire::Cosigned response, rpc::decode_cosigned(*answer));
-    return pair.cosigning.judge(response);
+    return pair.cosigning.evaluate_answer(response);
   }
 
   void settle(CosignPair& pair, const Result<audit::CosignOutcome>& outcome) {
@@ -462,7 +466,7 @@ class Pulling {
     std::vector<rpc::Question> questions;
     questions.reserve(pairs.size());
     for (const CosignPair& pair : pairs) {
-      const std::uint64_t size = pair.of->replica.mark().held.frontier.size();
+      const std::uint64_t size = pair.of->replica.mark().position.frontier.size();
       questions.push_back({pair.of->link, rpc::history_call({size, 1, *pair.needs_proof_from})});
     }
     const Answers answers = call(std::move(questions));
@@ -492,7 +496,7 @@ class Pulling {
   bool is_audit_ = true;
   std::optional<Error> failure_;  // the first copy that could not be kept
   std::optional<Clock::time_point> ends_;
-  Clock::time_point told_ = Clock::now();
+  Clock::time_point last_progress_at_ = Clock::now();
   std::deque<Arrival> arrivals_;
   BackgroundIndexer indexer_;
 };
@@ -514,7 +518,7 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullFor purpose, PullTime
       client.observer().note("going on with " + owner.name + " after record " +
                              std::to_string(unproven->size()) + ", where a pull was interrupted");
     }
-    audit::Pull pull(owner, ledger_copy.mark().held, std::move(unproven));
+    audit::Pull pull(owner, ledger_copy.mark().position, std::move(unproven));
     PulledNode report{owner.name};
     report.is_retired = node->is_retired;
     report.is_locked = !locks.contains(node->name);

@@ -82,11 +82,12 @@ Status add_order(const Client& client, const Traced& traced, const ledger::Verdi
   QUORATE_CHECK(acme::verify_validation_results(*evidence));
   const acme::OrderParams& params = evidence->order.terms;
   if (!order) order = TracedOrder{params.account};
-  for (const acme::NodeValidation& witness : evidence->witnesses) {
-    QUORATE_TRY(const ed25519::Point identity, ed25519::Point::parse(witness.node));
+  for (const acme::NodeValidation& node_validation : evidence->validations) {
+    QUORATE_TRY(const ed25519::Point identity, ed25519::Point::parse(node_validation.node));
     for (std::size_t index = 0; index < params.names.size(); ++index) {
       TracedValidation validation{node_name(client.roster(), identity),
-                                  x509::text(params.names[index]), witness.results[index].seen};
+                                  x509::text(params.names[index]),
+                                  node_validation.results[index].seen};
       if (std::ranges::count(order->results, validation) == 0)
         order->results.push_back(std::move(validation));
     }
@@ -122,7 +123,7 @@ CommandResult<ArtifactHistory> look_up(const Client& client,
     return decision.read.record.time_ms;
   });
   for (const TracedVerdict& decision : history.decided) {
-    add_once(history.asked, decision.persons.asked);
+    add_once(history.requesters, decision.persons.requesters);
     if (decision.verdict().decision != ledger::Decision::approve) continue;
     add_once(history.approved, decision.persons.approved);
     if (decision.verdict().document == traced.document) history.signers.insert(decision.read.node);

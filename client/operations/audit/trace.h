@@ -63,7 +63,7 @@ struct TracedOrder {
 struct ArtifactHistory {
   std::set<ledger::Hash> requests;
   std::vector<TracedVerdict> decided;  // oldest first
-  std::vector<std::string> asked;
+  std::vector<std::string> requesters;
   std::vector<std::string> approved;
   std::set<std::string> signers;
   std::optional<TracedOrder> order;

@@ -154,7 +154,7 @@ class Verifying {
     }));
     for (audit::Receipts& of_one : receipts)
       (void)of_one.read();  // the findings stand without them
-    out_.findings = containers::Sorted<audit::Finding>(decisions_.room().quarter());
+    out_.findings = containers::Sorted<audit::Finding>(decisions_.spill_capacity().quarter());
     const audit::Explanations explanations(client_.home().audit());
     for (audit::Finding& finding : of_single_ledgers_) list(std::move(finding), explanations);
     QUORATE_CHECK(across.each([&](audit::Finding finding) {
@@ -182,7 +182,7 @@ class Verifying {
     return [this, &ledger_copy,
             texts = texts_.back()](const ledger::Hash& salted_hash) -> const Bytes* {
       if (!*texts) {
-        texts->emplace(audit::Texts::open(ledger_copy, ledger_copy.room()));
+        texts->emplace(audit::Texts::open(ledger_copy, ledger_copy.spill_capacity()));
         if (!(*texts)->has_value() && !audit::Texts::is_damaged(ledger_copy))
           failed_texts_ = (*texts)->error();
       }
@@ -225,7 +225,7 @@ class Verifying {
       do {
         client_.observer().progress(
             "verifying " + reading.replica.node() + ": " + std::to_string(reading.records_done) +
-            " of " + std::to_string(reading.replica.mark().held.frontier.size()) + " records");
+            " of " + std::to_string(reading.replica.mark().position.frontier.size()) + " records");
       } while (threads[i].wait_for(std::chrono::seconds(1)) == std::future_status::timeout);
       threads[i].get();
     }
@@ -242,11 +242,11 @@ class Verifying {
   CommandResult<Done> conclude(Reading& reading) {
     const audit::LedgerCopy& ledger_copy = reading.replica;
     audit::LedgerCheck& check = reading.check;
-    check.finish(ledger_copy.mark().held.note);
+    check.finish(ledger_copy.mark().position.note);
     reading.verified.counts = check.counts();
     QUORATE_TRY(std::vector<audit::Finding> earlier, ledger_copy.contradictions());
     add(std::move(earlier));
-    if (!reading.leaves || check.frontier() != ledger_copy.mark().held.frontier) {
+    if (!reading.leaves || check.frontier() != ledger_copy.mark().position.frontier) {
       find_damage(ledger_copy, reading.leaves);
       return Done{};
     }
@@ -275,7 +275,7 @@ class Verifying {
     find(audit::Kind::file_damaged, ledger_copy.node(),
          "the copy of " + ledger_copy.node() + " was damaged on this disk: " + reason +
              "; move its files away, and pull again",
-         {{"checkpoint pulled", ledger_copy.mark().held.note}});
+         {{"checkpoint pulled", ledger_copy.mark().position.note}});
     out_.damaged.push_back(ledger_copy.node());
     index::Index::remove(ledger_copy);  // so that searches notice it, too
   }
@@ -349,14 +349,14 @@ class Verifying {
 
   void expect(const audit::LedgerCopy& ledger_copy, audit::LedgerCheck& check,
               const ledger::Tree& tree, audit::Proof proof) {
-    if (tree.size > ledger_copy.mark().held.frontier.size()) return;  // the next pull brings it
+    if (tree.size > ledger_copy.mark().position.frontier.size()) return;  // the next pull brings it
     audit::Finding otherwise{
         audit::Kind::split,
         {ledger_copy.node()},
         ledger_copy.node() + " signed a ledger of " + std::to_string(tree.size) +
             " records that is not a prefix of the one that was pulled",
         {},
-        {std::move(proof), {"checkpoint pulled", ledger_copy.mark().held.note}}};
+        {std::move(proof), {"checkpoint pulled", ledger_copy.mark().position.note}}};
     otherwise.subject = otherwise.proofs.front().name + " " + to_hex(tree.root);
     check.expect(tree, std::move(otherwise));
   }
@@ -411,15 +411,18 @@ CommandResult<std::string> digest_named(const FindingsByDigest& all, const std::
 std::vector<rpc::NodeDescription> describe_only(rpc::NodeConnections& quorum,
                                                 const std::vector<rpc::Link*>& nodes,
                                                 rpc::Milliseconds timeout) {
-  const auto is_asked = [&](const rpc::Link* link) { return std::ranges::count(nodes, link) > 0; };
+  const auto is_selected_link = [&](const rpc::Link* link) {
+    return std::ranges::count(nodes, link) > 0;
+  };
   std::vector<rpc::Question> questions = rpc::describe_questions(quorum);
-  std::erase_if(questions, [&](const rpc::Question& question) { return !is_asked(question.link); });
+  std::erase_if(questions,
+                [&](const rpc::Question& question) { return !is_selected_link(question.link); });
   const rpc::Answers responses =
       rpc::call_all(quorum, std::move(questions), timeout, rpc::WaitPolicy::first_failure);
   rpc::Answers all(quorum.links().size(), fail(Code::unreachable, "it did not answer before"));
   auto next = responses.begin();
   for (std::size_t i = 0; i < all.size(); ++i) {
-    if (is_asked(quorum.links()[i].get())) all[i] = *next++;
+    if (is_selected_link(quorum.links()[i].get())) all[i] = *next++;
   }
   return rpc::descriptions(quorum, all);
 }

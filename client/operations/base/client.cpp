@@ -38,11 +38,11 @@ bool is_retired_by_members(const ceremony::EpochRecord& record,
   const auto is_its_end = [&](const rpc::DescribedRoot& root) {
     return root.state == wire::RootState::retired && is_same_root(root.record, record);
   };
-  const auto says_so = [&](const rpc::NodeDescription& answer) {
+  const auto reports_retired = [&](const rpc::NodeDescription& answer) {
     return answer.description && record.members.find(answer.node.identity) != nullptr &&
            std::ranges::any_of(answer.description->roots, is_its_end);
   };
-  return std::ranges::count_if(answers, says_so) >= record.members.threshold;
+  return std::ranges::count_if(answers, reports_retired) >= record.members.threshold;
 }
 
 // Of an old root and its successor, the one that requests go to now.
@@ -91,38 +91,43 @@ CommandError no_root_for(const std::string& purpose,
 
 CommandResult<Client> Client::open(const ClientOptions& options, const Observer& observer) {
   QUORATE_TRY(home::Home home, home::Home::locate(options.home, home::Environment::of_process()));
-  Result<std::shared_ptr<rpc::RosterUpdater>> keeper = rpc::RosterUpdater::open(
-      home, {[told = &observer](const std::string& line) { told->warn("warning: " + line); },
-             [told = &observer](const rpc::Unknown& unknown) { told->unknown_at(unknown); }});
-  if (!keeper) {
-    return command_error(std::move(keeper).error(),
+  Result<std::shared_ptr<rpc::RosterUpdater>> updater =
+      rpc::RosterUpdater::open(home, {[observer_ptr = &observer](const std::string& line) {
+                                        observer_ptr->warn("warning: " + line);
+                                      },
+                                      [observer_ptr = &observer](const rpc::Unknown& unknown) {
+                                        observer_ptr->unknown_at(unknown);
+                                      }});
+  if (!updater) {
+    return command_error(std::move(updater).error(),
                          "`quorate join NAME --to LINK` or `quorate join NAME --roster FILE` makes "
                          "a home; QUORATE_HOME or --home "
                          "names the folder with roster.toml; `quorate dev up` starts a test quorum "
                          "and makes such a folder");
   }
-  QUORATE_CHECK(chosen_nodes((*keeper)->roster(), options.nodes));
-  if (!options.nodes.empty()) (*keeper)->keep_to_chosen_nodes();
+  QUORATE_CHECK(chosen_nodes((*updater)->roster(), options.nodes));
+  if (!options.nodes.empty()) (*updater)->keep_to_chosen_nodes();
   QUORATE_TRY(home::Defaults defaults, home::load_defaults(home));
-  return Client(std::move(home), std::move(defaults), *std::move(keeper), options, observer);
+  return Client(std::move(home), std::move(defaults), *std::move(updater), options, observer);
 }
 
-Client::Client(home::Home home, home::Defaults defaults, std::shared_ptr<rpc::RosterUpdater> keeper,
-               ClientOptions options, const Observer& observer)
+Client::Client(home::Home home, home::Defaults defaults,
+               std::shared_ptr<rpc::RosterUpdater> updater, ClientOptions options,
+               const Observer& observer)
     : home_(std::move(home)),
       defaults_(std::move(defaults)),
-      keeper_(std::move(keeper)),
+      roster_updater_(std::move(updater)),
       options_(std::move(options)),
       observer_(&observer) {}
 
-const home::Roster& Client::roster() const { return keeper_->roster(); }
+const home::Roster& Client::roster() const { return roster_updater_->roster(); }
 
 CommandResult<Done> Client::read_roster_again() {
-  QUORATE_CHECK(keeper_->read_again(quorum_.get()));
+  QUORATE_CHECK(roster_updater_->read_again(quorum_.get()));
   return Done{};
 }
 
-void Client::come_as_guest() { keeper_->come_as_guest(); }
+void Client::come_as_guest() { roster_updater_->come_as_guest(); }
 
 rpc::Progress Client::progress() const {
   return [observer = observer_](const std::string& line) { observer->progress(line); };
@@ -140,7 +145,7 @@ CommandResult<rpc::NodeConnections*> Client::quorum() {
     for (const auto& link : quorum_->links()) {
       if (options_.is_brief) link->be_brief();
     }
-    quorum_->keep_roster(keeper_);
+    quorum_->keep_roster(roster_updater_);
   }
   return quorum_.get();
 }
@@ -232,10 +237,10 @@ CommandResult<Done> Client::check_roster_has(
 }
 
 void Client::follow_pinned(const std::string& name) {
-  constexpr rpc::Milliseconds longest_look = std::chrono::seconds(2);
+  constexpr rpc::Milliseconds max_describe_timeout = std::chrono::seconds(2);
   const CommandResult<rpc::NodeConnections*> nodes = quorum();
   if (!nodes) return observer_->warn(nodes.error().what);
-  auto answers = rpc::describe(**nodes, std::min(options_.timeout(), longest_look),
+  auto answers = rpc::describe(**nodes, std::min(options_.timeout(), max_describe_timeout),
                                rpc::WaitPolicy::first_failure);
   const auto is_wanted = [&](const ceremony::EpochRecord& candidate) {
     return (name.empty() || candidate.root == name) &&
@@ -250,8 +255,8 @@ CommandResult<Done> Client::learn_roots(const std::vector<rpc::NodeDescription>&
   return update_roots({}, afterwards);
 }
 
-CommandResult<home::QuorumSnapshot> Client::survey(rpc::ConnectedNodes& connected,
-                                                   std::vector<rpc::NodeDescription>* answers) {
+CommandResult<home::QuorumSnapshot> Client::fetch_snapshot(
+    rpc::ConnectedNodes& connected, std::vector<rpc::NodeDescription>* answers) {
   std::vector<rpc::NodeDescription> responses = connected.describe();
   // Catching up asks a node again that it has brought a certificate.
   if (const CommandResult<Done> updated = update_roots({}, responses); !updated)

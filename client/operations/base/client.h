@@ -146,8 +146,8 @@ class Client {
 
   // As home::TakeSnapshot says. A node's wrong answer about a root is only a warning. `answers`, if
   // given, gets all that the nodes said.
-  CommandResult<home::QuorumSnapshot> survey(rpc::ConnectedNodes& connected,
-                                             std::vector<rpc::NodeDescription>* answers = nullptr);
+  CommandResult<home::QuorumSnapshot> fetch_snapshot(
+      rpc::ConnectedNodes& connected, std::vector<rpc::NodeDescription>* answers = nullptr);
 
   // Updates the pinned root of that name, or all, for a command that also works offline. It waits
   // two seconds at most, and only warns of failures.
@@ -168,7 +168,7 @@ class Client {
   bool is_operator() const;
 
  private:
-  Client(home::Home home, home::Defaults defaults, std::shared_ptr<rpc::RosterUpdater> keeper,
+  Client(home::Home home, home::Defaults defaults, std::shared_ptr<rpc::RosterUpdater> updater,
          ClientOptions options, const Observer& observer);
   CommandResult<Done> update_roots(
       const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
@@ -176,7 +176,7 @@ class Client {
 
   home::Home home_;
   home::Defaults defaults_;
-  std::shared_ptr<rpc::RosterUpdater> keeper_;
+  std::shared_ptr<rpc::RosterUpdater> roster_updater_;
   ClientOptions options_;
   const Observer* observer_;
   std::shared_ptr<rpc::NodeConnections> quorum_;  // unique_ptr would need the whole type here

@@ -325,9 +325,9 @@ std::vector<std::string> bring_cards(Client& client, std::span<const encoding::S
   const rpc::Milliseconds timeout = client.options().timeout();
   const std::vector<rpc::NodeDescription> answers =
       rpc::describe(**quorum, timeout, rpc::WaitPolicy::first_failure);
-  rpc::RosterUpdater& keeper = *(*quorum)->keeper();
-  keeper.learn(**quorum);
-  silent = keeper.carry_cards(**quorum, answers, cards, timeout);
+  rpc::RosterUpdater& updater = *(*quorum)->roster_updater();
+  updater.learn(**quorum);
+  silent = updater.carry_cards(**quorum, answers, cards, timeout);
   for (const auto& [node, description] : answers) {
     const RosterNode* const now = client.roster().find(node.identity);
     if (!description && now != nullptr && !now->is_retired) silent.push_back(node.name);

@@ -144,10 +144,10 @@ Result<Validity> parse_validity(std::string_view text, std::uint64_t now_s) {
 }
 
 Result<Validity> parse_certificate_validity(std::string_view text, std::uint64_t now_s) {
-  constexpr std::uint64_t most_s = statement::max_backdating_s;
-  static_assert(most_s == std::uint64_t{5} * 60);
+  constexpr std::uint64_t max_backdate_s = statement::max_backdating_s;
+  static_assert(max_backdate_s == std::uint64_t{5} * 60);
   QUORATE_TRY(const Validity validity, parse_validity(text, now_s));
-  if (validity.after >= now_s || now_s - validity.after <= most_s) return validity;
+  if (validity.after >= now_s || now_s - validity.after <= max_backdate_s) return validity;
   return fail(Code::usage,
               "a certificate begins at most 5 minutes before it is asked for: write -5m" +
                   std::string(text.substr(text.find(':'))));

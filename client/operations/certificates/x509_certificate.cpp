@@ -251,7 +251,7 @@ CommandResult<SigningResult> issue_x509(Client& client, const X509Params& params
   QUORATE_CHECK(check_target(target, request.overwrite()));
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(request.root));
   // An ID token in a file is good for one request.
-  const bool may_ask_again = applicant.may_omit_common_name && !request.credentials.token.file;
+  const bool may_retry = applicant.may_omit_common_name && !request.credentials.token.file;
   QUORATE_TRY(const statement::Statement requested,
               x509_statement(client, record, params, std::move(applicant)));
   // The key is written first, so that no certificate is issued for a key that is lost.
@@ -263,8 +263,8 @@ CommandResult<SigningResult> issue_x509(Client& client, const X509Params& params
         [&](Signed result) { return write_x509(client, std::move(result), request.overwrite()); });
   };
   CommandResult<SigningResult> result = call(requested);
-  if (const auto less = !result && may_ask_again ? without_common_name(requested, result.error())
-                                                 : std::nullopt) {
+  if (const auto less =
+          !result && may_retry ? without_common_name(requested, result.error()) : std::nullopt) {
     client.observer().warn("not carried over: CN=" + holder_of(requested)->common_name() +
                            ", which the profile does not allow for a client; retrying without it");
     QUORATE_TRY(const statement::Statement again,

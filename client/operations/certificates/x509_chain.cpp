@@ -32,8 +32,8 @@ ChainAnswers request_chain(const Client& client, rpc::ConnectedNodes& connected,
                            const std::vector<home::Node>& targets,
                            const ceremony::EpochRecord& record) {
   const statement::RootId id = record.root_id();
-  const auto holdings =
-      connected.held(targets, {std::string(x509::chain_type), Bytes(id.begin(), id.end())});
+  const auto holdings = connected.fetch_document(
+      targets, {std::string(x509::chain_type), Bytes(id.begin(), id.end())});
   ChainAnswers out;
   for (std::size_t i = 0; i < targets.size(); ++i) {
     const Result<home::TrustDocument>& holding = holdings[i];
@@ -263,7 +263,7 @@ CommandResult<Signed> request_parent(Client& client, const ceremony::EpochRecord
   QUORATE_CHECK(check_target(params.output, params.overwrite));
   warn_of_parent_trust(client, issuer);
   QUORATE_TRY(const statement::Statement statement,
-              new_statement(record, {statement::Kind::x509_request, "", saved_life_s,
+              new_statement(record, {statement::Kind::x509_request, "", saved_lifetime_s,
                                      x509::ParentRequest{}}));
   CommandResult<Signature> signature =
       sign_as_administrator(client, record, statement, params.administrator_key);
@@ -313,7 +313,7 @@ CommandResult<PublishedChain> set_x509_chain(Client& client, const ceremony::Epo
   }
   QUORATE_TRY(
       const statement::Statement statement,
-      new_statement(record, {statement::Kind::x509_chain, "", saved_life_s, std::move(chain),
+      new_statement(record, {statement::Kind::x509_chain, "", saved_lifetime_s, std::move(chain),
                              std::max(now_s(), stored_chain ? stored_chain->issued + 1 : 0)}));
   QUORATE_TRY(const Signature signature,
               sign_as_administrator(client, record, statement, administrator_key));

@@ -298,7 +298,7 @@ CommandResult<x509::Successor> whole_successor(const Observer& observer, const I
 }
 
 // A renewal asks for what nobody typed, so a refusal names the flag that asks for less.
-Unexpected<CommandError> with_way_out(CommandError error, const statement::Statement& statement) {
+Unexpected<CommandError> with_remedy(CommandError error, const statement::Statement& statement) {
   const auto has_code = [&](Code code) {
     return error.code == code || std::ranges::count(error.nodes, code, &NodeOutcome::code) > 0;
   };
@@ -330,17 +330,17 @@ CommandResult<statement::Statement> successor_statement(Client& client,
                  "give -V only the end, without FROM:");
   QUORATE_TRY(const x509::Successor next,
               whole_successor(client.observer(), old, validity, changes));
-  const auto ask_for = [&](const auto& body) {
+  const auto statement_for_body = [&](const auto& body) {
     return statement_for(record, params.request, statement::kind_for(body), body, now);
   };
-  QUORATE_TRY(statement::Statement statement, std::visit(ask_for, next.body));
+  QUORATE_TRY(statement::Statement statement, std::visit(statement_for_body, next.body));
   // Saved requests are checked too, so that nobody approves what can't be signed.
   Result<Bytes> checked = statement::compose(statement);
   if (checked) checked = statement::certificate_to_be_signed(statement, issuer);
   if (!checked)
-    return with_way_out({Exit::usage, checked.error().code,
-                         display(old.file) + " is not renewed: " + checked.error().message, ""},
-                        statement);
+    return with_remedy({Exit::usage, checked.error().code,
+                        display(old.file) + " is not renewed: " + checked.error().message, ""},
+                       statement);
   return fit_to_chain(client, record, std::move(statement));
 }
 
@@ -351,7 +351,7 @@ CommandResult<SigningResult> renew_under(Client& client, const ceremony::EpochRe
               successor_statement(client, record, params, old, changes));
   CommandResult<SigningResult> result =
       sign_or_save(client, record, params.request, {statement, "-", Overwrite::no});
-  if (!result) return with_way_out(std::move(result.error()), statement);
+  if (!result) return with_remedy(std::move(result.error()), statement);
   return result;
 }
 

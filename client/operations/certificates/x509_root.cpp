@@ -148,7 +148,7 @@ CommandResult<X509RootResult> certify_x509_root(Client& client, const ceremony::
     return usage("a published certificate must be valid from now on",
                  "give -V only the end, without FROM:");
   QUORATE_TRY(const statement::Statement statement,
-              new_statement(record, {statement::Kind::x509_root, "", saved_life_s, body, now}));
+              new_statement(record, {statement::Kind::x509_root, "", saved_lifetime_s, body, now}));
   Credentials credentials;
   QUORATE_TRY(credentials.key, client.home().administrator_key(params.administrator_key));
   QUORATE_TRY(const statement::Request request, make_request(client, statement, credentials));

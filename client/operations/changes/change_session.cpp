@@ -63,7 +63,7 @@ CommandResult<std::unique_ptr<ChangeSession>> ChangeSession::open(Client& client
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   rpc::ConnectedNodes connected(*quorum, client.options().timeout());
   std::vector<rpc::NodeDescription> answers;
-  if (!client.followed_root()) QUORATE_CHECK(client.survey(connected, &answers));
+  if (!client.followed_root()) QUORATE_CHECK(client.fetch_snapshot(connected, &answers));
   const std::optional<ceremony::EpochRecord> root = client.followed_root();
   if (!root) {
     CommandError silent =
@@ -129,15 +129,15 @@ std::string ChangeSession::fetch_policy() {
   return policy::policy_of(fetch_heads({changes::policy_name}).of(changes::policy_name));
 }
 
-home::TakeSnapshot ChangeSession::survey() {
+home::TakeSnapshot ChangeSession::snapshot_callback() {
   return [this]() -> Result<home::QuorumSnapshot> {
-    CommandResult<home::QuorumSnapshot> snapshot = client_.survey(nodes_);
+    CommandResult<home::QuorumSnapshot> snapshot = client_.fetch_snapshot(nodes_);
     if (!snapshot) return fail(Code::io, snapshot.error().what);
     return *std::move(snapshot);
   };
 }
 
-ChangeResult ChangeSession::judged(ChangeResult result) const {
+ChangeResult ChangeSession::with_outcome_error(ChangeResult result) const {
   const std::string id = result.request ? signing::short_id(*result.request) : "";
   const std::string title = result.request ? "change " + id : "nothing changes: what you ask for";
   const changes::ApprovalOutcome& outcome = result.outcome;
@@ -183,12 +183,12 @@ CommandResult<ChangeResult> ChangeSession::complete(const LoadedRequest& loaded)
     unsigned_because = std::move(signature).error();
     return fail(Code::too_few_nodes, unsigned_because->what);
   };
-  auto outcome =
-      changes::approve(nodes_, exchange_, {root_, now_s(), survey(), sign_change}, loaded.request);
+  auto outcome = changes::approve(
+      nodes_, exchange_, {root_, now_s(), snapshot_callback(), sign_change}, loaded.request);
   if (!outcome)
     return unsigned_because ? Unexpected(*unsigned_because) : command_error(outcome.error());
   QUORATE_TRY(const changes::Entries entries, changes::decode(change_in(loaded).payload));
-  return judged(
+  return with_outcome_error(
       {statement::request_id(loaded.request.statement), names_in(entries), *std::move(outcome)});
 }
 
@@ -277,9 +277,9 @@ CommandResult<ChangeResults> ChangeSession::propose(changes::Entries drafts,
   ChangeResults results;
   if (!unchanged.empty()) {
     QUORATE_TRY(auto holders,
-                changes::count_holders_of_heads(nodes_, exchange_, survey(), unchanged));
+                changes::count_holders_of_heads(nodes_, exchange_, snapshot_callback(), unchanged));
     results.push_back(
-        judged({std::nullopt, std::move(unchanged), {.holders = std::move(holders)}}));
+        with_outcome_error({std::nullopt, std::move(unchanged), {.holders = std::move(holders)}}));
   }
   for (const changes::Entries& part : parts) {
     QUORATE_TRY(ChangeResult result, propose_one(part, waiting, params));

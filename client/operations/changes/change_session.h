@@ -14,8 +14,8 @@ namespace quorate::operations {
 struct ProposalParams {
   std::optional<Path> key = {};  // the operator's; else as for an approval
   bool is_confirmed = false;
-  bool is_input_read = false;              // as in Question
-  std::uint64_t ttl_s = 3 * saved_life_s;  // how long the change waits for approvals
+  bool is_input_read = false;                  // as in Question
+  std::uint64_t ttl_s = 3 * saved_lifetime_s;  // how long the change waits for approvals
 };
 
 struct ChangeResult {
@@ -64,12 +64,12 @@ class ChangeSession {
   ChangeSession(Client& client, rpc::NodeConnections& quorum, ceremony::EpochRecord root);
 
   void reconnect_after_pause();
-  home::TakeSnapshot survey();
+  home::TakeSnapshot snapshot_callback();
   CommandResult<Done> check_own_node_takes(const statement::Request& request);
   CommandResult<ChangeResult> propose_one(const changes::Entries& entries,
                                           const std::vector<Proposal>& waiting,
                                           const ProposalParams& params);
-  ChangeResult judged(ChangeResult result) const;
+  ChangeResult with_outcome_error(ChangeResult result) const;
 
   Client& client_;
   rpc::NodeConnections& quorum_;

@@ -78,7 +78,7 @@ CommandResult<Done> claim_name(ClientOptions options, const Token& token, const 
   QUORATE_TRY(Client client, Client::open(options, quiet));
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   rpc::ConnectedNodes nodes(*quorum, options.timeout());
-  QUORATE_CHECK(client.survey(nodes));
+  QUORATE_CHECK(client.fetch_snapshot(nodes));
   changes::ChangeExchange exchange(nodes, token.link().followed_root);
   const Path file = claim_file(client.home(), token, name);
   if (home::is_there(file)) {
@@ -178,9 +178,9 @@ CommandResult<Done> fetch_tls_certificate(Client& client, const std::string& hos
 CommandResult<Done> check_sshd(const ServerFiles& files, bool may_be_unset) {
   QUORATE_CHECK(make_public_folder("/run/sshd"));  // missing while systemd listens in sshd's place
   const Result<std::string> settings = dev::run("/usr/sbin/sshd", {"-T"});
-  const std::string way_out =
+  const std::string remedy =
       "with --no-sshd this command prints the lines for sshd_config, and you merge them";
-  if (!settings) return command_error(settings.error(), way_out);
+  if (!settings) return command_error(settings.error(), remedy);
   for (const auto& [key, file] : {std::pair<std::string, Path>{"trustedusercakeys", files.user_ca},
                                   {"revokedkeys", files.krl}}) {
     std::string value = "none";
@@ -189,7 +189,7 @@ CommandResult<Done> check_sshd(const ServerFiles& files, bool may_be_unset) {
     }
     if (value != file && !(may_be_unset && value == "none"))
       return usage("`sshd -T` shows " + key + " " + printable(value) + ", and not " + file.string(),
-                   way_out);
+                   remedy);
   }
   return Done{};
 }

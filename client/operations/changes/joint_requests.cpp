@@ -43,7 +43,8 @@ CommandResult<std::set<std::string>> entries_of_people(
   // The search's warnings are meant for somebody who has typed these names.
   const QuietObserver quiet;
   QUORATE_TRY(Client searcher, Client::open(client.options(), quiet));
-  QUORATE_TRY(const NamedEntries found, entries_of(searcher, *root.held, people, root.answers));
+  QUORATE_TRY(const NamedEntries found,
+              entries_of(searcher, *root.trust_store, people, root.answers));
   std::set<std::string> values;
   for (const statement::RevocationEntry& entry : found.entries) values.insert(entry.value);
   return values;
@@ -92,7 +93,7 @@ CommandResult<std::string> format_additions(Client& client, const WaitingRequest
     // The same revocation ends a little earlier if it was proposed earlier.
     std::erase_if(list.entries, [&](const statement::RevocationEntry& entry) {
       const std::uint64_t until = listed.find(entry.type, entry.value).until;
-      return entry.until <= now_s() || (until > now_s() && until + saved_life_s >= entry.until);
+      return entry.until <= now_s() || (until > now_s() && until + saved_lifetime_s >= entry.until);
     });
     if (list.entries.empty()) return std::string();
   }
@@ -149,7 +150,7 @@ CommandResult<Approval> finish_jointly(Client& client, const WaitingRequest& wai
               complete_request(client, {.file = file, .is_forced = true}, std::move(loaded)));
   const auto* const bundle = std::get_if<StoredTrust>(&done);
   if (bundle == nullptr) return Approval(std::move(done));
-  QUORATE_TRY(PublishedBundle published, publish_signed_bundle(client, bundle->made.target));
+  QUORATE_TRY(PublishedBundle published, publish_signed_bundle(client, bundle->result.target));
   return Approval(std::move(published));
 }
 

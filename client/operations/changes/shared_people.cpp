@@ -66,7 +66,7 @@ CommandResult<Done> check_none_is_revoked(Client& client, const changes::Entries
 }
 
 CommandResult<ChangeResults> admit_export(ChangeSession& session, const AdmitParams& params) {
-  if (!params.words.empty() || params.grants != changes::Grants() || !params.account.empty())
+  if (!params.operands.empty() || params.grants != changes::Grants() || !params.account.empty())
     return usage("--export takes no cards, groups or roles");
   QUORATE_TRY(const std::string text,
               home::read_file(*params.exported, ssh::armour_limit(changes::max_drafts_size)));
@@ -109,10 +109,10 @@ CommandResult<Done> check_gives_something(const changes::Entry& draft, const cha
 
 CommandResult<ChangeResults> admit_gateway(ChangeSession& session, const std::string& text,
                                            const AdmitParams& params) {
-  if (params.words.size() > 1 || params.grants != changes::Grants() || !params.account.empty())
+  if (params.operands.size() > 1 || params.grants != changes::Grants() || !params.account.empty())
     return usage("admit a gateway's card by itself, without groups or roles");
   const Result<policy::GatewayCard> gateway = policy::parse_gateway_card(text);
-  if (!gateway) return usage(display(params.words.front()) + ": " + gateway.error().message);
+  if (!gateway) return usage(display(params.operands.front()) + ": " + gateway.error().message);
   Client& client = session.client();
   const CommandResult<EpochRecord> root = client.root(policy::access_root);
   if (!root || root->purpose != statement::purpose(statement::Kind::access))
@@ -157,12 +157,12 @@ CommandResult<wire::PersonCard> read_card(const Path& file) {
 
 CommandResult<ChangeResults> admit(ChangeSession& session, const AdmitParams& params) {
   if (params.exported) return admit_export(session, params);
-  if (params.words.empty())
+  if (params.operands.empty())
     return usage("nobody to admit was given",
                  "name a card file that `quorate join` wrote, or a person who is admitted already");
   std::vector<std::string> names;
   std::map<std::string, wire::PersonCard> cards;
-  for (const std::string& argument : params.words) {
+  for (const std::string& argument : params.operands) {
     names.push_back(argument);
     if (wire::is_person_name(argument) && !home::is_there(argument)) continue;
     QUORATE_TRY(const std::string text, home::read_file(argument, wire::card_file_limit));
@@ -220,7 +220,7 @@ CommandResult<ChangeResults> invite(ChangeSession& session, const InviteParams& 
                    "leave the domain out of " + name);
   }
   QUORATE_TRY(const std::uint64_t valid_s, parse_period(params.valid));
-  if (valid_s == 0 || valid_s > 366 * saved_life_s) return usage("--valid takes at most 366d");
+  if (valid_s == 0 || valid_s > 366 * saved_lifetime_s) return usage("--valid takes at most 366d");
   QUORATE_CHECK(check_groups_exist(session.client(), {changes::servers_group}));
   QUORATE_TRY(home::QuorumLink link, make_link(session.client(), params.domain));
   const Token token = Token::draw(std::move(link));

@@ -11,8 +11,8 @@ namespace quorate::operations {
 CommandResult<wire::PersonCard> read_card(const Path& file);
 
 struct AdmitParams : changes::Admission {
-  std::vector<std::string> words = {};  // cards' files, and names of people who are admitted
-  std::optional<Path> exported = {};    // in their place: what `quorate-node export --shared` wrote
+  std::vector<std::string> operands = {};  // cards' files, and names of people who are admitted
+  std::optional<Path> exported = {};  // in their place: what `quorate-node export --shared` wrote
   bool allows_system_account = false;
   bool allows_new_issuer = false;  // that a gateway's card names
   ProposalParams proposal = {};

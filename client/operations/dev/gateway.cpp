@@ -88,7 +88,7 @@ Result<LocalGateway> start_gateway(const QuorumFolder& quorum_dir, const Progres
 }
 
 Result<std::vector<StoppedNode>> stop_gateway(const QuorumFolder& quorum_dir) {
-  if (!is_made(partner_of(quorum_dir))) return std::vector<StoppedNode>();
+  if (!is_created(partner_of(quorum_dir))) return std::vector<StoppedNode>();
   QUORATE_TRY(StoppedNode gateway, halt(gateway_of(quorum_dir)));
   QUORATE_TRY(std::vector<StoppedNode> all, stop(partner_of(quorum_dir)));
   for (StoppedNode& node : all) node.name.insert(0, "partner ");

@@ -36,7 +36,9 @@ constexpr mode_t owner_only = 0600;
 constexpr std::string_view first_lines =
     "retire_wait = \"1s\"  # by `quorate dev up`; else 7 days\n\n";
 
-std::string word(Custody custody) { return custody == Custody::pkcs11 ? "pkcs11" : "file"; }
+std::string custody_option_value(Custody custody) {
+  return custody == Custody::pkcs11 ? "pkcs11" : "file";
+}
 
 Result<ed25519::Point> point_of(const nlohmann::json& answer, const char* field) {
   const auto found = answer.find(field);
@@ -55,8 +57,8 @@ Result<home::RosterNode> make_node(const QuorumFolder& quorum_dir, const std::st
   QUORATE_TRY(const std::string output,
               run(program_beside_us("quorate-node"),
                   {"init", dir.string(), "--name", name, "--quorum", params.quorum, "--operator",
-                   operator_name, "--listen", address.text(), "--custody", word(params.custody),
-                   "--json"}));
+                   operator_name, "--listen", address.text(), "--custody",
+                   custody_option_value(params.custody), "--json"}));
   const nlohmann::json answer = json_or_null(output);
   if (!answer.is_object()) {
     return fail(Code::tool_failed, "quorate-node init did not answer with a JSON object");
@@ -236,7 +238,7 @@ Result<Lock> Lock::take(const QuorumFolder& quorum_dir) {
   return Lock(std::move(file));
 }
 
-bool is_made(const QuorumFolder& quorum_dir) {
+bool is_created(const QuorumFolder& quorum_dir) {
   std::error_code failed;
   return std::filesystem::exists(quorum_dir.client() / "roster.toml", failed);
 }

@@ -92,7 +92,7 @@ class Lock {
 };
 
 // Whether make() ran to its end here.
-[[nodiscard]] bool is_made(const QuorumFolder& quorum_dir);
+[[nodiscard]] bool is_created(const QuorumFolder& quorum_dir);
 
 // The client's home with its keys, the nodes' folders, and the roster, in this order: with the
 // roster it is made. A failure leaves none of them behind. `usage` where an earlier make() was

@@ -235,10 +235,12 @@ class Trials {
   using Weight = status::Weight;
 
   // Of any other root the report has said why not.
-  static bool can_sign(const Root& root) { return root.life.is_in_use() && root.survives() >= 0; }
+  static bool can_sign(const Root& root) {
+    return root.lifecycle.is_in_use() && root.survives() >= 0;
+  }
 
   static void note(Root& root, Weight weight, status::NoticeCode code, std::string message) {
-    root.life.notices.push_back({weight, code, "", std::move(message)});
+    root.lifecycle.notices.push_back({weight, code, "", std::move(message)});
   }
 
   const rpc::Description* description_of(const ed25519::Point& node) const {
@@ -341,7 +343,7 @@ class Trials {
 
   bool has_root_for(Kind kind) const {
     return std::ranges::any_of(report_.roots, [&](const Root& root) {
-      return root.life.is_in_use() && fits_purpose(kind, root.record.purpose);
+      return root.lifecycle.is_in_use() && fits_purpose(kind, root.record.purpose);
     });
   }
   bool needs_krl() const { return has_root_for(Kind::ssh_user) || has_root_for(Kind::ssh_host); }
@@ -393,7 +395,7 @@ class Trials {
   CommandResult<Done> try_list_krl_and_crls(Root& first) {
     QUORATE_TRY(const ListRoot lists, fetch_lists(client_, ""));
     QUORATE_TRY(const auto pinned, client_.roots());
-    const attestation::StoredLists& stored_lists = *lists.held->lists();
+    const attestation::StoredLists& stored_lists = *lists.trust_store->lists();
     revocation::Goal goal{lists.record.root_id()};
     if (!stored_lists.name().empty()) goal.list_name = stored_lists.name();
     const auto make_plan = [&] {
@@ -490,7 +492,7 @@ class Trials {
     if (root == nullptr) return;
     Status tried =
         attempt(*root, Kind{}, key_, statement::encode({statement::encode(statement), {}}));
-    if (!root->life.is_in_use() && !is_crl(statement.kind))
+    if (!root->lifecycle.is_in_use() && !is_crl(statement.kind))
       tried = fail(Code::root_retired, "its root is turned off");
     if (tried || tried.error().code == excused) return;
     const Code code = tried.error().code;

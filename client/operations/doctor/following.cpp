@@ -18,12 +18,12 @@ void check_following(const Client& client, status::StatusReport& report) {
   report.shares_policy = true;
   const ceremony::EpochRecord& record = followed->record;
   const auto note = [&](status::Weight weight, status::NoticeCode code, std::string text) {
-    followed->life.notices.push_back({weight, code, "", std::move(text)});
+    followed->lifecycle.notices.push_back({weight, code, "", std::move(text)});
   };
 
   std::set<std::string> apart;
   for (const status::RootStatus& root : report.roots) {
-    if (!root.life.is_in_use()) continue;
+    if (!root.lifecycle.is_in_use()) continue;
     if (const Status governs = changes::check_governs(record, root.record); !governs)
       note(status::Weight::broken, status::NoticeCode::trial_governing, governs.error().message);
     for (const auto& [node, details] : client.node_details()) {

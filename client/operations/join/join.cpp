@@ -94,7 +94,7 @@ Status check_default_validity(const home::DefaultChange& change) {
 
 }  // namespace
 
-CommandResult<MadeHome> make_home(const HomeParams& params) {
+CommandResult<CreatedHome> make_home(const HomeParams& params) {
   QUORATE_TRY(home::Home home, home::Home::locate(params.home, home::Environment::of_process()));
   RosterAddition addition;
   addition.trusts_rosters = !home::is_there(home.roster());
@@ -109,7 +109,7 @@ CommandResult<MadeHome> make_home(const HomeParams& params) {
   QUORATE_TRY(const ed25519::SigningKey identity,
               home::load_or_create_identity(home.identity(), entropy));
   const bool has_roster = home::is_there(home.roster());
-  return MadeHome{std::move(home), identity.public_key(), is_new, has_roster};
+  return CreatedHome{std::move(home), identity.public_key(), is_new, has_roster};
 }
 
 CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
@@ -129,18 +129,18 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
                  "leave --admin out");
   QUORATE_TRY(const Path key, key_to_join_with(params.key ? params.key : defaults.key, kind, home));
 
-  QUORATE_TRY(MadeHome new_home, make_home(params.home));
-  const bool may_ask = params.may_prompt_passphrase && kind == wire::CardKind::person;
-  if (may_ask && !home::is_there(key) && !home::is_there(key.string() + ".pub"))
+  QUORATE_TRY(CreatedHome new_home, make_home(params.home));
+  const bool should_prompt = params.may_prompt_passphrase && kind == wire::CardKind::person;
+  if (should_prompt && !home::is_there(key) && !home::is_there(key.string() + ".pub"))
     observer.note("Choose a passphrase for your new SSH key.");
-  QUORATE_TRY(const bool is_key_new, make_missing_key(key, name, may_ask));
+  QUORATE_TRY(const bool is_key_new, make_missing_key(key, name, should_prompt));
   if (is_key_new)
-    observer.note("made a new SSH key" + std::string(may_ask ? "" : " without a passphrase") +
+    observer.note("made a new SSH key" + std::string(should_prompt ? "" : " without a passphrase") +
                   ", " + display(key));
   QUORATE_TRY(ssh::PublicKey public_key, public_half_of(key));
-  wire::PersonCard made_card{
+  wire::PersonCard new_card{
       name, new_home.identity, {std::move(public_key)}, kind, is_administrator};
-  QUORATE_CHECK(wire::check_card(made_card));
+  QUORATE_CHECK(wire::check_card(new_card));
 
   // Without the private half, an agent has the key.
   const std::string named = home::is_there(key) ? key.string() : key.string() + ".pub";
@@ -161,11 +161,11 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
                   "; `quorate defaults admin_key=KEY` changes that");
   }
   QUORATE_TRY(const home::Defaults stored, set_defaults(home, std::move(changes)));
-  if (last != made_card) {
+  if (last != new_card) {
     QUORATE_CHECK(
-        home::write_file(home.card(), wire::format_card(made_card), 0644, home::Existing::replace));
+        home::write_file(home.card(), wire::format_card(new_card), 0644, home::Existing::replace));
   }
-  return Joined{std::move(new_home), stored.key.value_or(named), is_key_new, std::move(made_card)};
+  return Joined{std::move(new_home), stored.key.value_or(named), is_key_new, std::move(new_card)};
 }
 
 CommandResult<Path> usual_ssh_key() {

@@ -17,7 +17,7 @@ struct HomeParams {
   std::vector<Path> roster{};  // one roster, or nodes' cards; none: the home's stays as it is
 };
 
-struct MadeHome {
+struct CreatedHome {
   home::Home home;
   ed25519::Point identity;
   bool is_new;      // it had no identity before
@@ -27,7 +27,7 @@ struct MadeHome {
 // The folder (0700), the identity and the roster. Entries are added to a roster that is there;
 // fails with `usage`, and changes nothing, if it is another quorum's or says something else of a
 // node.
-CommandResult<MadeHome> make_home(const HomeParams& params);
+CommandResult<CreatedHome> make_home(const HomeParams& params);
 
 // ~/.ssh/id_ed25519, whether it exists or not. Fails with `usage` where $HOME is not set.
 CommandResult<Path> usual_ssh_key();
@@ -52,7 +52,7 @@ struct JoinParams {
 };
 
 struct Joined {
-  MadeHome home;
+  CreatedHome home;
   Path key;  // as the defaults name it
   bool is_key_new;
   wire::PersonCard card;

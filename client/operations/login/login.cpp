@@ -162,7 +162,7 @@ SshCertificateParams certificate_for(const Client& client, const wire::Login& of
   SshCertificateParams wanted;
   wanted.request = {.root = offer.root,
                     .profile = offer.profile,
-                    .life = std::to_string(login_request_lifetime_s / 60) + "m",
+                    .lifetime = std::to_string(login_request_lifetime_s / 60) + "m",
                     .credentials = {.visits = true}};
   wanted.validity = params.validity.empty() ? client.defaults().ssh_user_validity : params.validity;
   if (wanted.validity.empty()) wanted.validity = "+" + std::to_string(offer.validity_s) + "s";
@@ -205,8 +205,8 @@ class LoginAttempt {
     return std::move(ceremony::get_alternative<Signed>(result));
   }
 
-  LoginFlow way() const {
-    if (params_.way) return *params_.way;
+  LoginFlow choose_flow() const {
+    if (params_.login_flow) return *params_.login_flow;
     if (has_browser() && !closed_.contains(LoginFlow::browser)) return LoginFlow::browser;
     const bool has_device = trip_.has_device_flow() && !last_.has_useless_device_flow &&
                             !closed_.contains(LoginFlow::device);
@@ -216,7 +216,7 @@ class LoginAttempt {
   // It ends, since pasting is never closed.
   CommandResult<std::string> bound_token(const std::string& nonce) {
     for (;;) {
-      const LoginFlow chosen = way();
+      const LoginFlow chosen = choose_flow();
       QUORATE_TRY(TokenOrClosed outcome, trip_.token(chosen, nonce, params_.read_line));
       if (const auto* token = std::get_if<std::string>(&outcome)) {
         const std::optional<TokenClaims> claims = claims_of(*token);
@@ -229,7 +229,8 @@ class LoginAttempt {
             true};
       }
       const auto& [reason, is_lasting] = std::get<UnavailableFlow>(outcome);
-      if (params_.way) return rejection(reason.code, reason.message, "use `quorate login --paste`");
+      if (params_.login_flow)
+        return rejection(reason.code, reason.message, "use `quorate login --paste`");
       observer_.warn(reason.message + "; trying another way");
       closed_.insert(chosen);
       if (is_lasting) last_.has_useless_device_flow = true;
@@ -270,7 +271,7 @@ home::Path last_login_file(const home::Home& home) { return home.folder() / "log
 }  // namespace
 
 CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observer) {
-  QUORATE_TRY(const MadeHome new_home, make_home({params.client.home, params.roster}));
+  QUORATE_TRY(const CreatedHome new_home, make_home({params.client.home, params.roster}));
   if (!new_home.has_roster) {
     return usage("this computer does not know the nodes yet",
                  "get roster.toml from your administrator, and run `quorate login --roster "

@@ -23,8 +23,8 @@ struct LoginParams {
   std::vector<Path> roster{};  // for a home that has none yet
   std::optional<Path> key{};   // none: the home's, else ~/.ssh/id_ed25519; a missing one is made
   std::string validity{};      // as in validity.h; empty: the home's, else as long as nodes allow
-  std::optional<LoginFlow> way{};  // none: the best that this machine and the provider have
-  ReadLine read_line{};            // for LoginFlow::paste
+  std::optional<LoginFlow> login_flow{};  // none: the best that this machine and the provider have
+  ReadLine read_line{};                   // for LoginFlow::paste
   bool may_prompt_passphrase = false;
   // The home remembers all that follows for the next login.
   std::string provider{};  // its URL, where the nodes offer several

@@ -48,7 +48,7 @@ struct ReleaseWriter {
 
   const Client& client;
   const ceremony::EpochRecord& record;
-  statement::Statement asked;
+  statement::Statement requested_statement;
   Path file;
   ReleaseOptions options;
   Overwrite forced;
@@ -58,7 +58,8 @@ struct ReleaseWriter {
   minisign::PublicKey minisign_public = {};
 
   CommandResult<Done> prepare() {
-    const bool is_amended = asked.kind == Kind::rpm || asked.kind == Kind::nix;
+    const bool is_amended =
+        requested_statement.kind == Kind::rpm || requested_statement.kind == Kind::nix;
     for (const Path& output : {target(), inline_target().value_or("")}) {
       std::error_code ignored;
       if (!is_amended && equivalent(output, file, ignored))
@@ -66,21 +67,21 @@ struct ReleaseWriter {
                      "the signature needs a file of its own");
     }
     QUORATE_CHECK(check_target(target(), overwrite()));
-    if (asked.kind == Kind::rpm && target() == "-")
+    if (requested_statement.kind == Kind::rpm && target() == "-")
       return usage("a package can't be written to standard output", "name a file with -o");
     if (options.inline_output == "-" || options.inline_output == target())
       return usage(
           "--inline needs a file of its own, not standard output or the detached signature's file");
     if (lacks_list()) QUORATE_CHECK(check_target(file, overwrite()));
-    if (inline_target() &&
-        release::without_trailing_blanks(release_text(asked)) != release_text(asked)) {
+    if (inline_target() && release::without_trailing_blanks(release_text(requested_statement)) !=
+                               release_text(requested_statement)) {
       return usage(
           "this Release has trailing whitespace, so InRelease would need a different signature",
           "pass the file by name to `quorate sign`, which then removes the whitespace");
     }
-    if (asked.kind == Kind::minisign) {
+    if (requested_statement.kind == Kind::minisign) {
       QUORATE_TRY(minisign_public, minisign_key(client, record));
-    } else if (asked.kind == Kind::nix) {
+    } else if (requested_statement.kind == Kind::nix) {
       if (file == "-")
         return usage("a .narinfo can't be read from standard input", "name its file");
       QUORATE_TRY(options.key_name, nix_key_name(client, record, options.key_name));
@@ -89,22 +90,22 @@ struct ReleaseWriter {
       openpgp_public = entry.key();
     }
     if (options.beside.empty()) return Done{};
-    QUORATE_TRY(beside, sign_with_gpg(release_text(asked), options.beside,
+    QUORATE_TRY(beside, sign_with_gpg(release_text(requested_statement), options.beside,
                                       openpgp::suite_of(record.public_key())));
     return Done{};
   }
 
   CommandResult<Signed> operator()(const Signature& signature) const {
-    if (asked.kind == Kind::rpm) return write_package(signature);
-    if (asked.kind == Kind::nix) return write_narinfo(signature);
-    if (const auto* hashed = std::get_if<minisign::File>(&asked.body)) {
+    if (requested_statement.kind == Kind::rpm) return write_package(signature);
+    if (requested_statement.kind == Kind::nix) return write_narinfo(signature);
+    if (const auto* hashed = std::get_if<minisign::File>(&requested_statement.body)) {
       const std::string text = file_text(minisign::Signature{
           minisign_public.id, signature.ed25519(), hashed->comment, signature.ed25519(1)});
       return write_text(signature, options.is_for_tauri ? minisign::for_tauri(text) : text);
     }
-    const std::string text(release_text(asked));
+    const std::string text(release_text(requested_statement));
     const std::string detached = armour(openpgp::signature_label, packets(signature));
-    if (asked.kind == Kind::git) return write_text(signature, text + detached);
+    if (requested_statement.kind == Kind::git) return write_text(signature, text + detached);
     if (lacks_list()) QUORATE_CHECK(write_public_file(text, file, overwrite()));
     if (has_lost_blanks()) {
       QUORATE_CHECK(write_public_file(text, file, Overwrite::yes));
@@ -113,7 +114,7 @@ struct ReleaseWriter {
           " is rewritten without trailing whitespace, which InRelease can't preserve");
     }
     QUORATE_TRY(Signed out, write_text(signature, detached));
-    if (asked.kind == Kind::sums && file != "-") out.list = file;
+    if (requested_statement.kind == Kind::sums && file != "-") out.list = file;
     out.inline_file = inline_target();
     if (out.inline_file) {
       QUORATE_CHECK(write_public_file(clear_signed(text, packets(signature)), *out.inline_file,
@@ -124,16 +125,18 @@ struct ReleaseWriter {
 
   Path target() const {
     if (options.output || file == "-") return options.output.value_or(file);
-    if (asked.kind == Kind::apt) return file.string() + ".gpg";
-    if (asked.kind == Kind::git) return file.string() + ".signed";
-    if (asked.kind == Kind::sums || asked.kind == Kind::repomd) return file.string() + ".asc";
-    if (asked.kind == Kind::minisign)
+    if (requested_statement.kind == Kind::apt) return file.string() + ".gpg";
+    if (requested_statement.kind == Kind::git) return file.string() + ".signed";
+    if (requested_statement.kind == Kind::sums || requested_statement.kind == Kind::repomd)
+      return file.string() + ".asc";
+    if (requested_statement.kind == Kind::minisign)
       return file.string() + (options.is_for_tauri ? ".sig" : ".minisig");
     return file;
   }
 
   std::optional<Path> inline_target() const {
-    if (asked.kind != Kind::apt || options.inline_output || options.output || file == "-")
+    if (requested_statement.kind != Kind::apt || options.inline_output || options.output ||
+        file == "-")
       return options.inline_output;
     return file.parent_path() / ("In" + file.filename().string());
   }
@@ -141,32 +144,35 @@ struct ReleaseWriter {
   // A repository is signed again with each change, and the old signatures are of no use then.
   Overwrite overwrite() const {
     const bool is_in_place = !options.output && target() == file;
-    const bool is_index = asked.kind == Kind::apt || asked.kind == Kind::repomd;
+    const bool is_index =
+        requested_statement.kind == Kind::apt || requested_statement.kind == Kind::repomd;
     return is_in_place || is_index ? Overwrite::yes : forced;
   }
 
   // Whether what is signed is the file but for the blanks at the ends of its lines.
   bool has_lost_blanks() const {
-    if (asked.kind != Kind::apt || file == "-") return false;
+    if (requested_statement.kind != Kind::apt || file == "-") return false;
     const std::string existing = home::read_file(file, statement::largest_statement).value_or("");
-    return existing != release_text(asked) &&
-           release::without_trailing_blanks(existing) == release_text(asked);
+    return existing != release_text(requested_statement) &&
+           release::without_trailing_blanks(existing) == release_text(requested_statement);
   }
 
   bool lacks_list() const {
-    return asked.kind == Kind::sums && file != "-" &&
-           home::read_file(file, statement::largest_statement).value_or("") != release_text(asked);
+    return requested_statement.kind == Kind::sums && file != "-" &&
+           home::read_file(file, statement::largest_statement).value_or("") !=
+               release_text(requested_statement);
   }
 
   openpgp::Packets packets(const Signature& signature) const {
     openpgp::Packets all = beside;
-    all.push_back(signature_packet(openpgp_draft(asked, openpgp_public.root), openpgp_public,
-                                   signature.bytes));
+    all.push_back(signature_packet(openpgp_draft(requested_statement, openpgp_public.root),
+                                   openpgp_public, signature.bytes));
     return all;
   }
 
   CommandResult<Signed> write_text(const Signature& signature, std::string text) const {
-    return write_out(client.observer(), {record, asked, signature, target(), std::move(text)},
+    return write_out(client.observer(),
+                     {record, requested_statement, signature, target(), std::move(text)},
                      overwrite());
   }
 
@@ -187,14 +193,14 @@ struct ReleaseWriter {
         behind, parts, about.st_mode & 0777,
         overwrite() == Overwrite::yes ? home::Existing::replace : home::Existing::refuse, source));
     note_others(client.observer(), signature);
-    return Signed{record, asked, signature, target()};
+    return Signed{record, requested_statement, signature, target()};
   }
 
   CommandResult<Signed> write_package(const Signature& signature) const {
     using quorate::text_of;
     QUORATE_TRY(const home::MappedFile mapped, home::MappedFile::open(file));
     const auto package = release::split_rpm(mapped.bytes());
-    if (!package || text_of(package->header) != release_text(asked)) return changed();
+    if (!package || text_of(package->header) != release_text(requested_statement)) return changed();
     QUORATE_TRY(const Bytes start, signed_rpm_start(*package, encode(packets(signature))));
     return write_amended(
         signature, {text_of(start), text_of(package->header), text_of(package->payload)}, &mapped);
@@ -203,7 +209,8 @@ struct ReleaseWriter {
   CommandResult<Signed> write_narinfo(const Signature& signature) const {
     QUORATE_TRY(std::string text, home::read_file(file, statement::largest_statement));
     const auto narinfo = nix::parse_narinfo(text);
-    if (!narinfo || narinfo->info != std::get<nix::PathInfo>(asked.body)) return changed();
+    if (!narinfo || narinfo->info != std::get<nix::PathInfo>(requested_statement.body))
+      return changed();
     text += "Sig: " + nix::named_text(options.key_name, signature.ed25519()) + "\n";
     return target() == "-" ? write_text(signature, text) : write_amended(signature, {text});
   }
@@ -212,7 +219,7 @@ struct ReleaseWriter {
 // Each costs a hash of the whole text.
 constexpr std::size_t max_traced_signatures = 256;
 // The message of an RSA signature has the whole text.
-constexpr std::size_t most_traced_bytes = std::size_t{32} << 20;
+constexpr std::size_t max_traced_bytes = std::size_t{32} << 20;
 
 ReleaseSignature signature_over(ByteView message, ByteView signature) {
   return {Bytes(message.begin(), message.end()), Bytes(signature.begin(), signature.end())};
@@ -227,7 +234,7 @@ CommandResult<ReleaseSignatures> openpgp_signatures(const openpgp::Packets& pack
   for (const openpgp::Packet& packet : packets) {
     const auto parsed = parse_signature(packet);
     if (!parsed || parsed->value.empty()) continue;
-    if (total_bytes > most_traced_bytes)
+    if (total_bytes > max_traced_bytes)
       return usage(
           "the OpenPGP file has too many RSA signatures for its size: tracing them would take more "
           "than 32 MiB of signed data");

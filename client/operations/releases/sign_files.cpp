@@ -414,7 +414,7 @@ CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
   using statement::Kind;
   const std::vector<std::string>& files = params.files;
   if (files.empty()) return usage("there is no file to sign");
-  QUORATE_CHECK(life_of(params.request.life, Sent::now));
+  QUORATE_CHECK(parse_request_lifetime(params.request.lifetime, Sent::now));
   QUORATE_TRY(const ceremony::EpochRecord record, root_to_sign_with(client, params));
   const Kind kind = statement::release_kind(record.purpose).value_or(Kind::file);
   QUORATE_CHECK(check_sign_params(params, record, kind));

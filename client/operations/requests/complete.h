@@ -23,7 +23,7 @@ struct CompletionParams {
 
 // A KRL or CRL that is stored in the home, or a trust bundle in a file of its own.
 struct StoredTrust {
-  Signed made;  // without an artifact
+  Signed result;  // without an artifact
 };
 
 using Completion = std::variant<Signed, CertifyResult, StoredTrust, Revocation, PublishedChain>;

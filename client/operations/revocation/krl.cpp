@@ -35,8 +35,8 @@ CommandResult<ReadKrl> read_krl(const Path& file) {
 }
 
 CommandResult<bool> is_older_than(const ssh::KrlHeader& header, const std::string& max_age) {
-  constexpr std::uint64_t most_days = 366;
-  const Result<std::uint64_t> limit_s = parse_days(max_age, most_days);
+  constexpr std::uint64_t max_days = 366;
+  const Result<std::uint64_t> limit_s = parse_days(max_age, max_days);
   if (!limit_s) return usage("--max-age: " + limit_s.error().message);
   return now_s() >= header.generated + *limit_s;
 }
@@ -164,15 +164,15 @@ std::string format_krl_header(const ssh::KrlHeader& header) {
          statement::utc(header.generated);
 }
 
-CommandResult<MadeKrl> make_krl(Client& client, const KrlParams& params) {
+CommandResult<KrlResult> make_krl(Client& client, const KrlParams& params) {
   QUORATE_TRY(const ListRoot root, fetch_lists(client, params.root));
-  const home::TrustStore& stored_trust = *root.held;
+  const home::TrustStore& stored_trust = *root.trust_store;
   QUORATE_TRY(const auto list, home::read_list(stored_trust.list_of(root.record.root_id())));
   if (stored_trust.lists()->number() == 0 || !list) {
     return usage("there is no revocation list yet", "`quorate revoke` makes the first one");
   }
-  MadeKrl result{root.record, stored_trust.lists()->number(),
-                 params.to ? home::TrustFolder(*params.to).krl() : stored_trust.folder().krl()};
+  KrlResult result{root.record, stored_trust.lists()->number(),
+                   params.to ? home::TrustFolder(*params.to).krl() : stored_trust.folder().krl()};
   if (!params.is_renewal || !is_of_newest_list(stored_trust, root.record.public_key())) {
     const statement::Krl body{result.number, statement::list_document(list->payload)};
     QUORATE_TRY(const statement::Statement statement,
@@ -210,7 +210,7 @@ CommandResult<ssh::KrlHeader> fetch_krl(Client& client, const Path& target) {
   QUORATE_CHECK(list_roots(client));
   QUORATE_CHECK(follow_own_bundles(client));  // it names the list, and has the keys of RSA roots
   QUORATE_TRY(const ListRoot root, fetch_lists(client, ""));
-  QUORATE_TRY(const auto list, home::read_list(root.held->list_of(root.record.root_id())));
+  QUORATE_TRY(const auto list, home::read_list(root.trust_store->list_of(root.record.root_id())));
   const CommandResult<Done> is_newest =
       check_enough_answered(client, *root.lists, root.record.root_id());
   if (!list)
@@ -221,7 +221,7 @@ CommandResult<ssh::KrlHeader> fetch_krl(Client& client, const Path& target) {
   // One timer can get a list signed that lacks entries: a rival, or the first of a new root.
   std::ranges::move(root.lists->exchange().entries_in_force(root.record),
                     std::back_inserter(contents.entries));
-  QUORATE_TRY(const Bytes krl, build_krl(*root.held, contents));
+  QUORATE_TRY(const Bytes krl, build_krl(*root.trust_store, contents));
   QUORATE_TRY(ssh::KrlHeader header, ssh::read_krl_header(krl));
   ReadKrl next{std::string(text_of(krl)), header};
   // With fewer nodes, this run may have seen fewer of those entries than an earlier one. Rival

@@ -15,14 +15,14 @@ struct KrlParams {
   std::optional<Path> to = {};  // a trust folder to write besides the home's
   bool is_renewal = false;      // sign nothing if the home has the KRL of the newest list
 };
-struct MadeKrl {
+struct KrlResult {
   ceremony::EpochRecord root;
   std::uint64_t number;
   Path file;
   std::optional<Signature> signature = {};  // none if a renewal was not due
 };
 // A renewal that finds nothing to do fails with `too_few_nodes` if a newer list could be unknown.
-CommandResult<MadeKrl> make_krl(Client& client, const KrlParams& params);
+CommandResult<KrlResult> make_krl(Client& client, const KrlParams& params);
 
 struct KrlFile {
   Path file;

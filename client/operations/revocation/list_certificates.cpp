@@ -59,7 +59,7 @@ CommandResult<revocation::Listing> list_certificates(Client& client,
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   rpc::ConnectedNodes connected(*quorum, client.options().timeout());
   std::vector<rpc::NodeDescription> answers;
-  QUORATE_CHECK(client.survey(connected, &answers));
+  QUORATE_CHECK(client.fetch_snapshot(connected, &answers));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   const bool has_failed =
       std::ranges::any_of(answers, [](const auto& response) { return !response.description; });
@@ -90,7 +90,8 @@ CommandResult<revocation::Listing> list_certificates(Client& client,
   const auto choose = [&](const revocation::Select& select) {
     return revocation::select_for(needed, now, select);
   };
-  revocation::Inventory inventory(searched, now, earliest_end_s(filter, now), ledgers.room());
+  revocation::Inventory inventory(searched, now, earliest_end_s(filter, now),
+                                  ledgers.spill_capacity());
   QUORATE_CHECK(ledgers.copies(pulled, choose)(
       [&](const auto& ledger, const auto& record) { inventory.see(ledger, record); }));
 

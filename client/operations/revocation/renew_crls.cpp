@@ -33,7 +33,7 @@ CommandResult<Done> renew_root_certificate(Client& client, const home::TrustFold
 // Whether one had to be signed.
 CommandResult<bool> renew_crl(Client& client, const ListRoot& list_root,
                               const ceremony::EpochRecord& record, const CrlParams& params) {
-  const home::TrustStore& stored_trust = *list_root.held;
+  const home::TrustStore& stored_trust = *list_root.trust_store;
   if (stored_trust.lists()->envelopes().empty())
     return command_error({Code::field_not_allowed, "this home has stored no revocation list"});
   if (const std::optional<Bytes> crl = current_crl(stored_trust.folder(), record, stored_trust)) {
@@ -105,7 +105,7 @@ CommandResult<Done> check_stored_by_all(ListRoot& root,
 
 std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root,
                                        const CrlParams& params, std::vector<WrittenCrl>& written) {
-  const home::TrustStore& stored_trust = *list_root.held;
+  const home::TrustStore& stored_trust = *list_root.trust_store;
   const home::TrustFolder target =
       params.to ? home::TrustFolder(*params.to) : stored_trust.folder();
   std::optional<CommandError> failed;
@@ -140,7 +140,7 @@ std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root
 CommandResult<statement::Statement> crl_statement(const ListRoot& list_root,
                                                   const ceremony::EpochRecord& record,
                                                   const std::string& profile) {
-  const attestation::StoredLists& lists = *list_root.held->lists();
+  const attestation::StoredLists& lists = *list_root.trust_store->lists();
   const statement::Crl body{list_root.record.root_id(), lists.number(),
                             statement::list_document(lists.envelopes().front().payload)};
   return new_statement(record, {crl_kind(record.root_id(), lists.contents().back()), profile,
@@ -149,7 +149,7 @@ CommandResult<statement::Statement> crl_statement(const ListRoot& list_root,
 
 CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& old) {
   if (old.serials.empty()) return Done{};
-  const std::uint64_t until = std::min(old.until, now_s() + statement::longest_entry_life_s);
+  const std::uint64_t until = std::min(old.until, now_s() + statement::max_entry_lifetime_s);
   if (until <= now_s())
     return usage(
         "the old revocations would be dropped at once, because their expiry is in the past",
@@ -164,12 +164,12 @@ CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& 
       return usage(entry.value +
                    " from the old CRL can't go on the revocation list: a serial has 1 to 20 bytes");
     // An end that is counted from now moves with each run, so up to a day later is no change.
-    const std::uint64_t held_until = listed.find(entry.type, entry.value).until;
-    if (held_until == 0 || held_until + x509::day_s < until)
+    const std::uint64_t listed_until = listed.find(entry.type, entry.value).until;
+    if (listed_until == 0 || listed_until + x509::day_s < until)
       goal.entries.push_back(std::move(entry));
   }
-  RevocationRun run =
-      run_keeper(client, root, std::move(goal), {{}, old.profile, old.credentials}, {});
+  RevocationRun run = execute_revocation_goal(client, root, std::move(goal),
+                                              {{}, old.profile, old.credentials}, {});
   if (run.failure) return Unexpected(*std::move(run.failure));
   if (!run.outcome.over_capacity.empty())
     return Unexpected(*explain_shortfall(run.outcome, root.record.root));

@@ -34,8 +34,8 @@ constexpr std::uint64_t usual_until_s = 3650 * day_s;
 CommandResult<std::uint64_t> parse_until(const ToRevoke& wanted, const revocation::Reading& read,
                                          std::uint64_t now) {
   if (!wanted.until.empty()) {
-    constexpr std::uint64_t most_days = statement::longest_entry_life_s / day_s;
-    const Result<std::uint64_t> until = parse_end(wanted.until, most_days, now);
+    constexpr std::uint64_t max_days = statement::max_entry_lifetime_s / day_s;
+    const Result<std::uint64_t> until = parse_end(wanted.until, max_days, now);
     if (until) return *until;
     return usage("--until: " + until.error().message,
                  "write 90d for a period from now on, or 20271231Z for a date");
@@ -166,7 +166,7 @@ revocation::CertificateQuery options_of(const ToRevoke& wanted) {
 
 CommandResult<Done> check_spared(const ToRevoke& wanted, const InLedgers& read) {
   for (const std::string& name : wanted.spared) {
-    if (read.people.can_tell() && !read.people.knows(name))
+    if (read.people.is_conclusive() && !read.people.knows(name))
       return usage("--except takes a name, subject or ACME account that a node knows, and not " +
                    printable(name));
   }
@@ -204,17 +204,17 @@ using About = std::map<std::string, std::string>;  // by an entry's value: whose
 
 CommandResult<Done> confirm_entries(const std::vector<RevocationEntry>& entries, const About& about,
                                     const std::string& what_follows, const Observer& observer) {
-  constexpr std::size_t most_certificates = 20;
+  constexpr std::size_t max_certificates_shown = 20;
   std::size_t certificates = 0;
   std::string screen = "To be revoked:\n";
   for (const RevocationEntry& entry : entries) {
-    if (statement::is_certificate_entry(entry) && ++certificates > most_certificates) continue;
+    if (statement::is_certificate_entry(entry) && ++certificates > max_certificates_shown) continue;
     screen += format_entry(entry);
     if (const auto line = about.find(entry.value); line != about.end())
       screen += "          " + line->second + "\n";
   }
-  if (certificates > most_certificates)
-    screen += "  and " + std::to_string(certificates - most_certificates) + " more\n";
+  if (certificates > max_certificates_shown)
+    screen += "  and " + std::to_string(certificates - max_certificates_shown) + " more\n";
   screen +=
       what_follows +
       "You can't undo this before that time: nodes refuse to sign a list that drops an entry.\n"
@@ -267,7 +267,7 @@ void see_subjects(const std::vector<rpc::NodeDescription>& answers,
       for (const std::string& person : answer.description->details->other_people)
         people.see_present(person);
       for (const wire::GroupDigest& group : answer.description->details->groups) {
-        if (people.can_tell()) break;  // the ledgers have them all
+        if (people.is_conclusive()) break;  // the ledgers have them all
         for (const std::string& person : group.members) people.see_present(person);
       }
     }
@@ -373,7 +373,7 @@ CommandResult<Done> check_typed_ids(const std::vector<RevocationTarget>& targets
                                     const std::set<statement::RootId>& open, const InLedgers& read,
                                     const Observer& observer) {
   using Verdict = revocation::TypedId::Verdict;
-  constexpr std::size_t most_lines = 20;
+  constexpr std::size_t max_lines = 20;
   std::vector<std::string> known;
   std::vector<std::string> unchecked;
   for (const RevocationTarget& target : targets) {
@@ -398,7 +398,7 @@ CommandResult<Done> check_typed_ids(const std::vector<RevocationTarget>& targets
     }
     if (verdict == Verdict::unchecked) {
       unchecked.push_back(typed);
-    } else if (known.size() < most_lines) {
+    } else if (known.size() < max_lines) {
       known.push_back(typed + " was " + read.remarks.about.at(reading.what.value));
     }
   }
@@ -518,7 +518,7 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::TrustStore& s
     if (wanted.calls) QUORATE_CHECK(confirm_entries(named.entries, {}, "", observer));
     return named;
   }
-  const bool looks_again = can_have_certificates(query, x509_roots);
+  const bool searches_again = can_have_certificates(query, x509_roots);
   const auto ledgers = std::make_shared<LedgerLookUp>(client, std::move(query), roots, x509_roots);
   CheckFound check = [&client, wanted, targets, answers,
                       all = revocation::SearchedRoots{{}, roots, x509_roots}](InLedgers& read) {
@@ -541,9 +541,9 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::TrustStore& s
     const char* what_follows =
         "  and any of their keys and valid certificates that the ledgers show afterwards\n";
     QUORATE_CHECK(confirm_entries(named.entries, about.value_or(About()),
-                                  looks_again ? what_follows : "", observer));
+                                  searches_again ? what_follows : "", observer));
   }
-  if (about && !looks_again) return named;
+  if (about && !searches_again) return named;
   named.look_up = search_afterwards(
       ledgers, answers,
       [&observer, check, calls = wanted.calls](InLedgers& read) mutable -> CommandResult<Done> {
@@ -554,7 +554,7 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::TrustStore& s
         return confirm_entries(read.found.names, read.remarks.about,
                                "  and their valid certificates\n", observer);
       },
-      looks_again || is_needed ? PullTime::unlimited : PullTime::limited);
+      searches_again || is_needed ? PullTime::unlimited : PullTime::limited);
   return named;
 }
 

@@ -120,7 +120,7 @@ CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named, Fu
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   rpc::ConnectedNodes connected(*quorum, client.options().timeout());
   std::vector<rpc::NodeDescription> answers;
-  QUORATE_TRY(const home::QuorumSnapshot snapshot, client.survey(connected, &answers));
+  QUORATE_TRY(const home::QuorumSnapshot snapshot, client.fetch_snapshot(connected, &answers));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, revocation_roots(client));
   QUORATE_TRY(home::TrustStore opened, with_newest_bundle(client, pinned.size(), answers));
   auto stored_trust = std::make_unique<home::TrustStore>(std::move(opened));
@@ -143,7 +143,7 @@ CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named, Fu
 }
 
 std::vector<revocation::UnpinnedRoot> unpinned_roots(const Client& client, const ListRoot& root) {
-  const auto* bundle = root.held->newest_bundle();
+  const auto* bundle = root.trust_store->newest_bundle();
   const home::QuorumSnapshot snapshot =
       rpc::snapshot_of(client.roots().value_or(std::vector<ceremony::EpochRecord>()), root.answers);
   std::set<ed25519::Point> roster;

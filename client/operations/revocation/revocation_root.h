@@ -14,8 +14,8 @@ enum class FullHome { fail, go_on };
 
 struct ListRoot {
   ceremony::EpochRecord record;
-  std::unique_ptr<home::TrustStore> held;  // follows the lists of that root
-  std::unique_ptr<HomeLists> lists;        // of all revocation roots
+  std::unique_ptr<home::TrustStore> trust_store;  // follows the lists of that root
+  std::unique_ptr<HomeLists> lists;               // of all revocation roots
   std::vector<rpc::NodeDescription> answers;
 };
 

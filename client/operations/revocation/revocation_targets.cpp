@@ -49,13 +49,13 @@ Result<Reading> read_target_in(const std::string& file, const revocation::RootId
 // `old.pub`, `key:old.pub`.
 CommandResult<Reading> read_public_file(const std::string& typed,
                                         const revocation::RootIds& roots) {
-  const bool has_word = typed.starts_with("key:") || typed.starts_with("serial:");
-  const std::string file = has_word ? typed.substr(typed.find(':') + 1) : typed;
+  const bool has_type_prefix = typed.starts_with("key:") || typed.starts_with("serial:");
+  const std::string file = has_type_prefix ? typed.substr(typed.find(':') + 1) : typed;
   const Result<Reading> read = read_target_in(file, roots);
   if (!read && read.error().code == Code::io) return Unexpected<Error>(read.error());
   if (!read) return usage(file + ": " + read.error().message);
   const bool is_key = read->what.type == RevocationType::key;
-  if (has_word && is_key != typed.starts_with("key:")) {
+  if (has_type_prefix && is_key != typed.starts_with("key:")) {
     return usage(file + " holds a " + (is_key ? "key" : "certificate") +
                  ": give only the file name");
   }
@@ -106,8 +106,8 @@ Result<std::optional<Reading>> read_x509_target(const std::string& typed,
                   "there is no file " + printable(typed) +
                       "; if this is a person's name, write person:" + printable(typed));
   } else {
-    const Result<Reading> as_word = revocation::read_revocable(typed, {});
-    if (!is_file(typed) || (as_word && as_word->form != Form::doubtful))
+    const Result<Reading> as_literal = revocation::read_revocable(typed, {});
+    if (!is_file(typed) || (as_literal && as_literal->form != Form::doubtful))
       return revocation::read_x509_serial(typed, roots, now_s());
   }
   const auto in_file = [&](const Error& error) {
@@ -255,7 +255,7 @@ CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
       continue;
     }
     const bool is_address = name.find('@') != std::string::npos;
-    if (!people.can_tell()) {
+    if (!people.is_conclusive()) {
       observer.warn("could not check whether there is a person called " + quoted_name(name));
     } else if (is_address && names_somebody) {
       // Other quorums may write attestations for the same gateways.

@@ -130,10 +130,10 @@ void write_results(Client& client, const ListRoot& root, const RevokeParams& par
   out.list = newest.front()->contents;
   out.entries = entries_of(root.lists->lists(), *newest.front()).size();
   if (!root.lists->exchange().stored()) return;  // the files would be of an older list
-  if (const auto written = write_copy(*root.held, params.to); !written)
+  if (const auto written = write_copy(*root.trust_store, params.to); !written)
     add_failure(out, written.error(), observer);
   if (out.failure && (newest.size() > 1 || !check_fresh(out.list, now_s()))) return;
-  const std::vector<attestation::Envelope>& stored = root.held->lists()->envelopes();
+  const std::vector<attestation::Envelope>& stored = root.trust_store->lists()->envelopes();
   if (stored.empty() ||
       statement::list_document(stored.front().payload) != newest.front()->document) {
     return add_failure(out,
@@ -147,7 +147,7 @@ void write_results(Client& client, const ListRoot& root, const RevokeParams& par
                        params.crl_profile, params.to};
   if (auto problem = renew_crls(client, root, crls, out.crls))
     add_failure(out, *std::move(problem), observer);
-  root.held->folder().drop_unnamed_batches();
+  root.trust_store->folder().drop_unnamed_batches();
 }
 
 Path order_file(const home::Home& home, const statement::Hash& list) {
@@ -185,12 +185,13 @@ CommandResult<Revocation> run_revocation(Client& client, ListRoot& root,
   goal.valid_s = params.valid_s;
   goal.wants_batches = params.wants_batches;
   const bool is_revocation = goal.signing == Goal::Signing::always;
-  RevocationRun run = run_keeper(client, root, std::move(goal), params.signing, look_up);
+  RevocationRun run =
+      execute_revocation_goal(client, root, std::move(goal), params.signing, look_up);
   if (run.pending) {
     if (const Status stored = keep_order(client.home(), *run.pending, order); !stored)
       client.observer().warn(stored.error().message);
   }
-  Revocation out{root.record, root.held->list_of(root.record.root_id())};
+  Revocation out{root.record, root.trust_store->list_of(root.record.root_id())};
   out.signature = std::move(run.signature);
   out.is_shared = client.followed_root().has_value();
   out.outcome = std::move(run.outcome);
@@ -252,7 +253,7 @@ CommandResult<Revocation> postpone_renewal(Client& client, ListRoot& root,
 CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
                                                 const RevokeParams& params, bool is_postponed) {
   const SubscriberRequests requests =
-      fetch_subscriber_requests(client, root.held->folder(), params.front_ends);
+      fetch_subscriber_requests(client, root.trust_store->folder(), params.front_ends);
   const Path last_list = client.home().folder() / "subscribers-list-time";
   const std::uint64_t last_s =
       whole_number(home::read_file(last_list, 32).value_or("")).value_or(0);
@@ -683,7 +684,7 @@ std::optional<CommandError> dismiss_revoked(ChangeSession& session, const Revoke
   // list's request, or a late approver would take it for the whole revocation.
   const auto results = session.propose(
       std::move(drafts),
-      {.key = params.signing.credentials.key, .is_confirmed = true, .ttl_s = saved_life_s});
+      {.key = params.signing.credentials.key, .is_confirmed = true, .ttl_s = saved_lifetime_s});
   if (!results) return results.error();
   for (const ChangeResult& result : *results) {
     if (result.failure) return result.failure;
@@ -710,7 +711,7 @@ CommandResult<Revocation> revoke(Client& client, const RevokeParams& params) {
   } else if (to_revoke.calls && client.followed_root()) {
     QUORATE_CHECK(check_may_request_lists(client, root, params.signing));
   }
-  QUORATE_TRY(NamedEntries named, entries_of(client, *root.held, to_revoke, root.answers));
+  QUORATE_TRY(NamedEntries named, entries_of(client, *root.trust_store, to_revoke, root.answers));
   // With --until they are meant to come back.
   if (session && to_revoke.until.empty())
     not_dismissed = dismiss_revoked(*session, params, named.entries);
@@ -737,8 +738,8 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
   const attestation::Envelope envelope = envelope_of(record, statement, signature);
   QUORATE_TRY(const revocation::SignedList list, lists.verify(envelope));
   // If the nodes hold it already, an earlier run was cut off, and any of its entries may be new.
-  const bool is_held = lists.has(list.root_id, list.document);
-  const statement::Entries before = is_held ? statement::Entries() : lists.entries(list.root_id);
+  const bool is_stored = lists.has(list.root_id, list.document);
+  const statement::Entries before = is_stored ? statement::Entries() : lists.entries(list.root_id);
   QUORATE_CHECK(root.lists->exchange().publish(envelope));
   Goal goal{{}, entries_of(lists, list), Goal::Signing::when_needed};
   std::erase_if(goal.entries, [&](const RevocationEntry& entry) {
@@ -755,7 +756,7 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
   order->params.signing = {record.root, statement.profile, credentials, {}, only_checks};
   goal.entries.insert(goal.entries.begin(), order->entries.begin(), order->entries.end());
   QUORATE_TRY(const LookUp look_up,
-              look_up_for(client, *root.held, order->params.what,
+              look_up_for(client, *root.trust_store, order->params.what,
                           std::span(order->entries).first(order->targets), root.answers));
   QUORATE_TRY(Revocation out, run_revocation(client, root, *order, std::move(goal), look_up));
   if (order->is_guessed)
@@ -770,30 +771,32 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
   return out;
 }
 
-RevocationRun run_keeper(Client& client, ListRoot& root, revocation::Goal goal,
-                         const ListSigning& signing, const LookUp& look_up) {
+RevocationRun execute_revocation_goal(Client& client, ListRoot& root, revocation::Goal goal,
+                                      const ListSigning& signing, const LookUp& look_up) {
   RevocationRun run;
   // The core carries only a code and a message, so the full errors are kept here.
   std::vector<CommandError> callback_errors;
-  const auto for_the_core = [&]<typename T>(CommandResult<T> result) -> Result<T> {
+  const auto to_plain_result = [&]<typename T>(CommandResult<T> result) -> Result<T> {
     if (result) return *std::move(result);
     callback_errors.push_back(result.error());
     return fail(cause_of(result.error()), result.error().what);
   };
-  revocation::Keeper keeper{[&] { return for_the_core(client.survey(root.lists->nodes())); },
-                            [&](const revocation::NextList& next) {
-                              return for_the_core(sign_list(client, root, next, signing, run));
-                            }};
+  revocation::RevocationCallbacks callbacks{
+      [&] { return to_plain_result(client.fetch_snapshot(root.lists->nodes())); },
+      [&](const revocation::NextList& next) {
+        return to_plain_result(sign_list(client, root, next, signing, run));
+      }};
   if (look_up) {
-    keeper.find_certificates = [&](const revocation::Counted& counted) {
-      return for_the_core(look_up(counted));
+    callbacks.find_certificates = [&](const revocation::Counted& counted) {
+      return to_plain_result(look_up(counted));
     };
   }
   goal.root_id = root.record.root_id();
-  if (!root.held->lists()->name().empty()) goal.list_name = root.held->lists()->name();
+  if (!root.trust_store->lists()->name().empty())
+    goal.list_name = root.trust_store->lists()->name();
 
   run.outcome =
-      revocation::revoke(root.lists->nodes(), *root.lists, root.lists->exchange(), keeper, goal);
+      revocation::revoke(root.lists->nodes(), *root.lists, root.lists->exchange(), callbacks, goal);
   if (run.outcome.callback_error) {
     run.failure = callback_errors.at(*run.outcome.callback_error);
   } else if (run.outcome.failure) {

@@ -21,7 +21,7 @@ struct ListSigning {
 
 struct RevokeParams {
   ToRevoke what;  // without targets, the list is renewed if it is due
-  std::uint64_t valid_s = statement::longest_list_life_s;  // until the next list is due
+  std::uint64_t valid_s = statement::max_list_lifetime_s;  // until the next list is due
   ListSigning signing = {};
   std::string crl_profile = {};
   std::optional<Path> to = {};  // a trust folder to write besides the home's
@@ -78,8 +78,8 @@ struct RevocationRun {
 };
 
 // Fills in the goal's root and its list's name. `look_up` may be empty.
-RevocationRun run_keeper(Client& client, ListRoot& root, revocation::Goal goal,
-                         const ListSigning& signing, const LookUp& look_up);
+RevocationRun execute_revocation_goal(Client& client, ListRoot& root, revocation::Goal goal,
+                                      const ListSigning& signing, const LookUp& look_up);
 
 // Why the outcome does not keep promise 10, and what to type; none if it does.
 std::optional<CommandError> explain_shortfall(const revocation::Outcome& outcome,

@@ -59,13 +59,13 @@ CommandResult<revocation::SearchedRoots> LedgerLookUp::searched_roots(
 }
 
 bool LedgerLookUp::are_short(const std::vector<rpc::NodeDescription>& answers) const {
-  constexpr std::uint64_t most_records = 5000;                     // of one ledger
-  constexpr std::uintmax_t most_bytes = std::uintmax_t{16} << 20;  // of all copies
+  constexpr std::uint64_t max_ledger_records = 5000;                         // of one ledger
+  constexpr std::uintmax_t max_total_copy_bytes = std::uintmax_t{16} << 20;  // of all copies
   for (const auto& [node, description] : answers) {
     if (!description) continue;
     const auto head = ledger::open_note(description->checkpoint,
                                         audit_node(client_.roster(), node).origin, node.identity);
-    if (head && head->tree.size > most_records) return false;
+    if (head && head->tree.size > max_ledger_records) return false;
   }
   std::uintmax_t bytes = 0;
   std::error_code failed;
@@ -75,7 +75,7 @@ bool LedgerLookUp::are_short(const std::vector<rpc::NodeDescription>& answers) c
     const std::uintmax_t size = entry->file_size(is_no_file);
     if (!is_no_file) bytes += size;
   }
-  return bytes <= most_bytes;
+  return bytes <= max_total_copy_bytes;
 }
 
 revocation::ReadLedgers LedgerLookUp::copies(const PullReport& pulled,
@@ -117,18 +117,18 @@ CommandResult<InLedgers> LedgerLookUp::search(PullTime time, const revocation::C
   revocation::CertificateQuery query =
       query_;  // the names that a failed search has found were not entered
   QUORATE_TRY(revocation::SearchReport report,
-              search_ledgers(query, roots, now_s(), open, counted, room()));
+              search_ledgers(query, roots, now_s(), open, counted, spill_capacity()));
   query_ = std::move(query);
   return InLedgers{std::move(report), std::ranges::any_of(pulled.nodes, &PulledNode::is_cut_short)};
 }
 
 void LedgerLookUp::warn_of_each(const std::vector<std::string>& things, const std::string& before,
                                 const std::string& behind) {
-  constexpr std::size_t most_lines = 100;
-  for (std::size_t i = 0; i < std::min(things.size(), most_lines); ++i)
+  constexpr std::size_t max_lines = 100;
+  for (std::size_t i = 0; i < std::min(things.size(), max_lines); ++i)
     warn_once(std::string(before).append(things[i]).append(behind));
-  if (things.size() > most_lines)
-    warn_once("the same applies to " + std::to_string(things.size() - most_lines) + " more");
+  if (things.size() > max_lines)
+    warn_once("the same applies to " + std::to_string(things.size() - max_lines) + " more");
 }
 
 void LedgerLookUp::warn_of(const revocation::Certificates::Remarks& remarks) {

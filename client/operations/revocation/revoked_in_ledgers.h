@@ -37,7 +37,7 @@ class LedgerLookUp {
   // Of the copies that are intact now, at least the chosen records. It must not outlive this
   // object.
   revocation::ReadLedgers copies(const PullReport& pulled, const ChooseRecords& choose);
-  containers::Capacity room() const { return {client_.home().audit().string()}; }
+  containers::Capacity spill_capacity() const { return {client_.home().audit().string()}; }
 
   // What a person should know of the certificates that are entered or left.
   void warn_of(const revocation::Certificates::Remarks& remarks);

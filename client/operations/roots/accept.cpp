@@ -101,11 +101,11 @@ CommandResult<Done> add_acceptance(const Client& client, const AcceptParams& par
                                    WaitingFile& file) {
   QUORATE_TRY(const ceremony::Shown summary,
               ceremony::show(file.body, file.administrators, known_names(client)));
-  if (!file.operator_word.empty() && !params.key) return Done{};
+  if (!file.operator_confirmation.empty() && !params.key) return Done{};
   QUORATE_CHECK(client.observer().confirm(
       {summary.text, "accept", params.is_confirmed, params.is_input_read}));
-  QUORATE_TRY(file.operator_word, sign_id(client.home(), params.key, "--key",
-                                          ceremony::operator_namespace, summary.id));
+  QUORATE_TRY(file.operator_confirmation, sign_id(client.home(), params.key, "--key",
+                                                  ceremony::operator_namespace, summary.id));
   return Done{};
 }
 
@@ -162,7 +162,7 @@ CommandResult<Done> accept_group(Client& client, const AcceptParams& params,
   QUORATE_TRY(const std::vector<Bytes> confirmations,
               sign_ids(client.home(), params.key, "--key", ceremony::operator_namespace, ids));
   for (std::size_t i = 0; i < group.size(); ++i) {
-    group[i].file.operator_word = confirmations[i];
+    group[i].file.operator_confirmation = confirmations[i];
     QUORATE_TRY(OperatorResult result, notify_nodes(client, ids[i], group[i].found.waits_at,
                                                     call_of(group[i].file), "accepted"));
     results.push_back(std::move(result));

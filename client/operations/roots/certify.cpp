@@ -87,8 +87,8 @@ CommandResult<CertifyResult> sign_self_signatures(
   std::optional<CommandError> waiting;
   for (const openpgp::SelfSignature& self : wanted) {
     QUORATE_TRY(const statement::Statement statement,
-                new_statement(record, {statement::Kind::openpgp_certificate, "", saved_life_s, self,
-                                       std::max(self.time, now_s())}));
+                new_statement(record, {statement::Kind::openpgp_certificate, "", saved_lifetime_s,
+                                       self, std::max(self.time, now_s())}));
     const CommandResult<Signature> signature = sign(client, record, statement, credentials);
     if (signature) {
       signatures.emplace(self, signature->bytes);

@@ -39,7 +39,7 @@ CommandResult<DealingOutcome> deal_new_key(Client& client, const DealingParams& 
     QUORATE_TRY(ed25519::SigningKey identity, local_dealer(client, params.name));
     own.emplace(Dealer{std::move(identity)});
   }
-  if (params.signers.made.empty()) announce_constraints(client.observer(), proposal.terms);
+  if (params.signers.endorsements.empty()) announce_constraints(client.observer(), proposal.terms);
   warn_of_final_after(client.observer(), params);
 
   QUORATE_TRY(const QuorumSnapshot snapshot, take_snapshot(client));
@@ -102,7 +102,7 @@ CommandResult<ceremony::NewRoot> root_to_deal(const home::Roster& roster,
   if (params.members.empty()) return usage("--members is required");
   QUORATE_TRY(Identities members, identities_of(roster, params.members, "--members"));
   return ceremony::NewRoot{params.name, params.purpose, *params.threshold, std::move(members),
-                           ceremony::operators_life_s};
+                           ceremony::operator_proposal_lifetime_s};
 }
 
 CommandResult<ed25519::Point> typed_dealer(const std::string& typed) {

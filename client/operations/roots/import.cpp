@@ -104,7 +104,7 @@ CommandResult<Done> check_earlier_imports(Client& client, const ceremony::Propos
 struct Import {
   ceremony::NewRoot root;
   std::optional<OldCa> ca{};
-  QuorumSnapshot survey{};
+  QuorumSnapshot quorum_snapshot{};
   std::optional<EpochRecord> known{};  // the root of that name, if an earlier run got that far
 
   bool is_rsa() const { return ca && ca->modulus_bits != 0; }
@@ -115,10 +115,10 @@ CommandResult<Import> plan_import(Client& client, const ImportParams& params) {
   QUORATE_TRY(job.root, root_to_deal(client.roster(), params));
   QUORATE_TRY(job.ca, read_old_ca(client.observer(), params.old_ca, params));
   if (job.ca) job.root.terms = job.ca->terms;
-  QUORATE_TRY(job.survey, take_snapshot(client));
-  QUORATE_CHECK(check_present(client.roster(), job.survey, job.root.members,
+  QUORATE_TRY(job.quorum_snapshot, take_snapshot(client));
+  QUORATE_CHECK(check_present(client.roster(), job.quorum_snapshot, job.root.members,
                               "an import needs every member; the key file is untouched"));
-  QUORATE_CHECK(client.learn_roots(job.survey.answers));
+  QUORATE_CHECK(client.learn_roots(job.quorum_snapshot.answers));
   if (auto known = client.known_roots().find(params.name)) job.known = *std::move(known);
   return job;
 }
@@ -128,7 +128,7 @@ CommandResult<Import> plan_import(Client& client, const ImportParams& params) {
 CommandResult<DealingOutcome> lead_import(Client& client, const Import& job, const Signers& signers,
                                           const ed25519::Point& identity, const Dealer* dealer) {
   const ceremony::NewRoot& root = job.root;
-  const ceremony::ProposalBounds bounds = job.survey.bounds(root.name, root.members);
+  const ceremony::ProposalBounds bounds = job.quorum_snapshot.bounds(root.name, root.members);
   SystemEntropy entropy;
   std::optional<ceremony::RsaSource> source;
   if (job.is_rsa()) {
@@ -161,7 +161,7 @@ CommandResult<DealingOutcome> lead_import(Client& client, const Import& job, con
     QUORATE_CHECK(enter_old_revocations(client, revoked));
   }
   if (job.known) return *job.known;
-  return lead_dealing(client, job.survey, proposal, signers, dealer);
+  return lead_dealing(client, job.quorum_snapshot, proposal, signers, dealer);
 }
 
 CommandResult<DealingOutcome> import_rsa_key(Client& client, const Import& job,
@@ -248,7 +248,7 @@ CommandResult<EpochRecord> settle_import(Client& client, const ceremony::NewRoot
   const bool is_settled = std::ranges::all_of(root.members, [&](const auto& node) {
     return snapshot.has_share(node, base.record) &&
            (skips_refresh ||
-            (snapshot.root_at(node, base.record)->life.kind & ceremony::imported_bit) != 0);
+            (snapshot.root_at(node, base.record)->lifecycle.kind & ceremony::imported_bit) != 0);
   });
   if (is_settled) return base.record;
   CommandResult<EpochRecord> refreshed = lead_refresh(client, snapshot, base, std::nullopt);

@@ -164,9 +164,9 @@ CommandResult<std::optional<Unfinished>> find_unfinished(Client& client,
 }
 
 NodeOutcome outcome_of(const ceremony::MemberReport& member) {
-  NodeCode code = member.conduct == ceremony::ParticipantStatus::refused
+  NodeCode code = member.status == ceremony::ParticipantStatus::refused
                       ? refusal_code(member.code)
-                      : NodeCode::from_text(name(member.conduct));
+                      : NodeCode::from_text(name(member.status));
   return {member.name, std::move(code), member.reason};
 }
 
@@ -201,12 +201,12 @@ CommandResult<rpc::CeremonyEnd> lead_once(Client& client, const CeremonyParams& 
   const Proposal& proposal = to_lead.proposal;
   ceremony::Plan plan{encode(proposal), to_lead.administrators, {}, {}, params.without_share};
   const home::Proposals proposals(client.home());
-  const bool is_signed = params.signers && params.signers->made.contains(id(proposal));
+  const bool is_signed = params.signers && params.signers->endorsements.contains(id(proposal));
   const bool signs = params.signers && !is_signed;
   if (is_signed) {
-    const ceremony::call::Open& endorsed = params.signers->made.at(id(proposal));
+    const ceremony::call::Open& endorsed = params.signers->endorsements.at(id(proposal));
     plan.administrators = endorsed.administrators;
-    plan.operator_word = endorsed.operator_word;
+    plan.operator_confirmation = endorsed.operator_confirmation;
   }
   if (signs && proposal.needs_operators()) {
     QUORATE_TRY(const ceremony::Shown summary,
@@ -224,7 +224,8 @@ CommandResult<rpc::CeremonyEnd> lead_once(Client& client, const CeremonyParams& 
                                        plan.proposal, to_lead.administrators));
   }
   if (signs && proposal.needs_operators()) {
-    QUORATE_TRY(plan.operator_word, sign_as_operator(client, *params.signers, id(proposal)));
+    QUORATE_TRY(plan.operator_confirmation,
+                sign_as_operator(client, *params.signers, id(proposal)));
     QUORATE_CHECK(proposals.keep(id(proposal), plan.proposal));
   }
   const std::string holder = proposal.is_rsa() ? "the dealer" : "the holder";
@@ -248,7 +249,7 @@ CommandResult<rpc::CeremonyEnd> lead_once(Client& client, const CeremonyParams& 
 void warn_of_members(const Observer& observer, const ceremony::Finished& finished) {
   bool has_old_shares = false;
   for (const ceremony::MemberReport& remark : finished.remarks) {
-    const bool has_cheated = remark.conduct == ceremony::ParticipantStatus::guilty;
+    const bool has_cheated = remark.status == ceremony::ParticipantStatus::guilty;
     observer.warn("warning: " + ceremony::text(remark) +
                   (has_cheated ? "; its deal was left out" : "; it still has its old share"));
     if (!has_cheated) has_old_shares = true;
@@ -343,8 +344,8 @@ CommandResult<Done> endorse(const Client& client, const Signers& signers,
 CommandResult<EpochRecord> lead_ceremony(Client& client, const QuorumSnapshot& snapshot,
                                          const CeremonyParams& params) {
   // Nodes that follow a root need their operators for every kind of ceremony.
-  if (params.signers && params.signers->made.empty() && !params.proposal.needs_operators() &&
-      client.followed_root()) {
+  if (params.signers && params.signers->endorsements.empty() &&
+      !params.proposal.needs_operators() && client.followed_root()) {
     CeremonyParams accepted = params;
     QUORATE_TRY(accepted.signers, await_consent(client, snapshot, params, *params.signers));
     return lead_ceremony(client, snapshot, accepted);
@@ -358,13 +359,13 @@ CommandResult<EpochRecord> lead_ceremony(Client& client, const QuorumSnapshot& s
               find_unfinished(client, snapshot, params));
   Unfinished to_lead = unfinished.value_or(Unfinished{params.proposal});
   QUORATE_TRY(rpc::CeremonyEnd end,
-              lead_once(client, params, to_lead, unfinished ? Begin::resume : Begin::anew));
+              lead_once(client, params, to_lead, unfinished ? Begin::resume : Begin::from_scratch));
   const auto* failed = std::get_if<ceremony::Failed>(&end);
   if (to_lead.proposal != params.proposal && failed != nullptr && failed->report.is_spoiled) {
     client.observer().warn("proposing a new ceremony, because the previous one has ended: " +
                            failed->report.error.message);
     to_lead = {params.proposal};
-    QUORATE_TRY(end, lead_once(client, params, to_lead, Begin::anew));
+    QUORATE_TRY(end, lead_once(client, params, to_lead, Begin::from_scratch));
     failed = std::get_if<ceremony::Failed>(&end);
   }
   if (failed != nullptr)
@@ -430,7 +431,7 @@ CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
   for (const ToEndorse& item : all) {
     QUORATE_TRY(const ceremony::Proposal proposal, ceremony::decode_proposal(item.body));
     const ceremony::Id id = ceremony::id(proposal);
-    ceremony::call::Open& endorsed = signers.made[id];
+    ceremony::call::Open& endorsed = signers.endorsements[id];
     endorsed = {item.body, item.blobs()};
     if (!proposal.needs_operators()) continue;
     for_operators.push_back(&endorsed);
@@ -441,7 +442,7 @@ CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
               sign_ids(client.home(), signers.operator_key, "--operator-key",
                        ceremony::operator_namespace, ids));
   for (std::size_t i = 0; i < confirmations.size(); ++i)
-    for_operators[i]->operator_word = confirmations[i];
+    for_operators[i]->operator_confirmation = confirmations[i];
   return Done{};
 }
 

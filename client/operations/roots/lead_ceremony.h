@@ -24,7 +24,7 @@ struct Signers {
   std::vector<std::string> administrator_signatures;  // files that were signed on other machines
   std::optional<Path> operator_key;
   // What sign_proposals() has had signed. Nobody is asked for these again.
-  std::map<ceremony::Id, ceremony::call::Open> made{};
+  std::map<ceremony::Id, ceremony::call::Open> endorsements{};
   bool waits_for_operators = false;  // in a deal, import or reshare: until the proposal ends
 
   // The key with which the administrator asks for a signature. None: the home's default.
@@ -34,7 +34,7 @@ struct Signers {
 };
 
 // Has several proposals signed, with one run of ssh-keygen for each key and role, and adds them to
-// `signers.made`. Each comes with the signatures that others have made of it, as far as they are
+// `signers.endorsements`. Each comes with the signatures that others have made of it, as far as they are
 // known.
 CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
                                    std::vector<ceremony::call::Open> proposals);

@@ -36,7 +36,7 @@ void request_open(Client& client, const QuorumSnapshot& snapshot, const Signers&
     if (opening.proposal.target.find(node) == nullptr && snapshot.of(node) != nullptr)
       nodes.push_back(node);
   }
-  const auto answers = call_step(client, nodes, signers.made.at(id(opening.proposal)));
+  const auto answers = call_step(client, nodes, signers.endorsements.at(id(opening.proposal)));
   if (answers) return evaluate_openings(*answers, opening);
   opening.failure = answers.error();
 }

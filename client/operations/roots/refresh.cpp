@@ -44,12 +44,12 @@ Schedule schedule_of(const QuorumSnapshot& snapshot, const EpochRecord& record) 
     const rpc::DescribedRoot* root = snapshot.root_at(node, record);
     if (!snapshot.has_share(node, record)) continue;
     const rpc::Description& description = *snapshot.of(node);
-    if (root->life.refresh_due == 0) schedule.unwilling.push_back(node);
-    schedule.is_wanted = schedule.is_wanted || root->life.refresh_due != 0;
-    schedule.due = std::max(schedule.due, root->life.refresh_due);
+    if (root->lifecycle.refresh_due == 0) schedule.unwilling.push_back(node);
+    schedule.is_wanted = schedule.is_wanted || root->lifecycle.refresh_due != 0;
+    schedule.due = std::max(schedule.due, root->lifecycle.refresh_due);
     const bool is_overdue =
         description.refresh_every_s != 0 &&
-        now_s() >= root->life.not_before +
+        now_s() >= root->lifecycle.not_before +
                        2 * std::max(description.refresh_every_s, ceremony::timed_refresh_window_s);
     schedule.is_overdue = schedule.is_overdue || is_overdue;
     schedule.is_overdue_everywhere = schedule.is_overdue_everywhere && is_overdue;

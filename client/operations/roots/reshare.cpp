@@ -75,7 +75,7 @@ Identities waiting_members(const QuorumSnapshot& snapshot, const EpochRecord& re
   Identities waiting = identities_of(record.members);
   std::erase_if(waiting, [&](const Point& node) {
     const rpc::DescribedRoot* root = snapshot.root_at(node, record);
-    return root == nullptr || root->life.handovers.empty();
+    return root == nullptr || root->lifecycle.handovers.empty();
   });
   return waiting;
 }
@@ -436,9 +436,9 @@ CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {
   QUORATE_TRY(const EpochRecord pinned, client.root(name));
   QUORATE_TRY(rpc::NodeConnections* const quorum, client.quorum());
   rpc::ConnectedNodes connected(*quorum, client.options().timeout());
-  QUORATE_TRY(home::QuorumSnapshot survey, client.survey(connected));
+  QUORATE_TRY(home::QuorumSnapshot quorum_snapshot, client.fetch_snapshot(connected));
   QUORATE_TRY(const EpochRecord record, client.root(name));
-  const ceremony::Carried carried = ceremony::carry_handover(connected, survey, record);
+  const ceremony::Carried carried = ceremony::carry_handover(connected, quorum_snapshot, record);
   HandedOver done{record, {}};
   for (const home::Node& node : carried.finished) done.finished.push_back(node.name);
 
@@ -451,7 +451,7 @@ CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {
   for (const auto& [node, reason] : carried.waiting)
     out.nodes.push_back({node.name, reason.code, reason.message});
   for (const ceremony::Member& member : record.members.members) {
-    const home::NodeSnapshot* snapshot = survey.find(member.identity);
+    const home::NodeSnapshot* snapshot = quorum_snapshot.find(member.identity);
     const home::RootAtNode* root = snapshot == nullptr ? nullptr : snapshot->root(pinned.root_id());
     if (root != nullptr && root->record == record) continue;
     if (snapshot == nullptr && !client.options().nodes.empty()) continue;

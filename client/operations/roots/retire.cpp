@@ -23,7 +23,7 @@ constexpr std::size_t max_retirements_per_node = 8;
 // A root's retirements and drills as the nodes that are asked have them.
 struct Retiring {
   EpochRecord record;
-  QuorumSnapshot survey;
+  QuorumSnapshot quorum_snapshot;
   Identities present{};
   std::vector<StepAnswer> absent{};
   struct Entry {
@@ -46,8 +46,9 @@ CommandResult<Done> add_retirements_of(Client& client, const rpc::NodeDescriptio
   std::size_t count = 0;
   for (const rpc::DescribedRoot& described : answer.description->roots) {
     if (described.record.root_id() != root.record.root_id()) continue;
-    root.turned_away.insert(described.life.turned_away.begin(), described.life.turned_away.end());
-    for (const ceremony::TakenRetirement& accepted : described.life.retirements) {
+    root.turned_away.insert(described.lifecycle.turned_away.begin(),
+                            described.lifecycle.turned_away.end());
+    for (const ceremony::TakenRetirement& accepted : described.lifecycle.retirements) {
       if (accepted.retirement.root_id != root.record.root_id()) continue;
       if (accepted.is_taken_back) {
         root.taken_back.insert(id(accepted.retirement));
@@ -184,7 +185,7 @@ void warn_without_successor(const Client& client, const Retiring& root,
                             const Retirement& retirement) {
   if (retirement.what != Retirement::What::retire) return;
   const std::string& old = root.record.root;
-  const std::optional<Succession> next = succession_of(root.survey, root.record).agreed;
+  const std::optional<Succession> next = succession_of(root.quorum_snapshot, root.record).agreed;
   if (!next) {
     return client.observer().warn(
         "warning: the members that answer name no successor of " + old +
@@ -216,7 +217,7 @@ CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
   QUORATE_TRY(
       call.administrators,
       sign_as_administrators(client, params.signers, ceremony::retire_namespace, call.retirement));
-  QUORATE_TRY(call.operator_word, sign_as_operator(client, params.signers, id));
+  QUORATE_TRY(call.operator_confirmation, sign_as_operator(client, params.signers, id));
   QUORATE_CHECK(proposals.keep(id, call.retirement));
 
   QUORATE_TRY(std::vector<StepAnswer> answers, call_step(client, root.present, call));

@@ -105,7 +105,7 @@ struct Acknowledged {
 // Of the members of `heir`: how many say that it replaces `old`, and how many did not answer.
 Acknowledged count_acknowledging(const QuorumSnapshot& snapshot, const EpochRecord& heir,
                                  const EpochRecord& old) {
-  const auto says_so = [&](const wire::Successor& successor) {
+  const auto is_matching_successor = [&](const wire::Successor& successor) {
     return successor.root == old.root && successor.by == heir.root &&
            successor.id == heir.root_id();
   };
@@ -115,7 +115,7 @@ Acknowledged count_acknowledging(const QuorumSnapshot& snapshot, const EpochReco
     if (description == nullptr) {
       ++out.silent;
     } else if (description->details &&
-               std::ranges::any_of(description->details->successors, says_so)) {
+               std::ranges::any_of(description->details->successors, is_matching_successor)) {
       ++out.naming;
     }
   }

@@ -68,7 +68,7 @@ ceremony::ProposalBounds QuorumSnapshot::bounds(const std::string& root,
     }
     for (const rpc::DescribedRoot& described : description->roots) {
       if (described.record.root == root)
-        bounds.not_before = std::max(bounds.not_before, described.life.refuses_before);
+        bounds.not_before = std::max(bounds.not_before, described.lifecycle.refuses_before);
     }
   }
   return bounds;
@@ -88,9 +88,9 @@ CommandResult<ceremony::Base> find_base(Client& client, QuorumSnapshot& snapshot
   return ceremony::Base{std::move(record), client.is_imported(name)};
 }
 
-bool is_retired(const home::Roster& roster, const QuorumSnapshot& survey,
+bool is_retired(const home::Roster& roster, const QuorumSnapshot& quorum_snapshot,
                 const EpochRecord& record) {
-  const home::QuorumSnapshot snapshot = rpc::snapshot_of({}, survey.answers);
+  const home::QuorumSnapshot snapshot = rpc::snapshot_of({}, quorum_snapshot.answers);
   if (snapshot.is_retired(record)) return true;
   Identities left = identities_of(record.members);
   std::erase_if(left, [&](const Point& node) { return roster.find(node) == nullptr; });
@@ -194,7 +194,8 @@ CommandResult<Done> check_old_clients(const QuorumSnapshot& snapshot, const Epoc
   std::set<std::string> old;
   for (const ceremony::Member& member : record.members.members) {
     const rpc::DescribedRoot* root = snapshot.root_at(member.identity, record);
-    if (root != nullptr) old.insert(root->life.old_clients.begin(), root->life.old_clients.end());
+    if (root != nullptr)
+      old.insert(root->lifecycle.old_clients.begin(), root->lifecycle.old_clients.end());
   }
   // A member that is to be evicted could make up new names for ever.
   if (std::ranges::count(left_behind, "all") > 0 || std::ranges::all_of(old, [&](const auto& name) {
@@ -284,13 +285,14 @@ CommandResult<status::StatusReport> check_status(Client& client) {
   const rpc::UpdatedRoots seen =
       status::inspect(*quorum, client.home(), client.roster(), client.options().timeout());
   QUORATE_TRY(const BlameFiles blames, blame_files(client));
-  status::StatusReport report = status::judge(
+  status::StatusReport report = status::build_report(
       quorum->identity(), client.roster(), seen, now_s(),
       status::see_heads(client.home(), client.roster(), seen.answers, before), blames);
   for (status::RootStatus& root : report.roots) {
     if (root.record.terms.empty()) continue;
     const auto ending = fetch_x509_ending(client, root.record, short_wait(client));
-    if (ending) status::add_certificate_end(root.life, root.record.root, *ending, report.now_s);
+    if (ending)
+      status::add_certificate_end(root.lifecycle, root.record.root, *ending, report.now_s);
   }
   QUORATE_CHECK(add_trials(client, seen.answers, report));
   return report;

@@ -20,7 +20,7 @@
 namespace quorate::operations {
 namespace {
 
-constexpr std::uint64_t first_bundle_lifetime_s = 366 * saved_life_s;
+constexpr std::uint64_t first_bundle_lifetime_s = 366 * saved_lifetime_s;
 
 Unexpected<CommandError> not_yet(std::string message) {
   return command_error({Code::timed_out, std::move(message)});
@@ -265,7 +265,7 @@ class Founding {
   }
 
   CommandResult<Done> list_founders() const {
-    if (now_s() >= changes::founding_time(offers_) + statement::longest_life_s)
+    if (now_s() >= changes::founding_time(offers_) + statement::max_request_lifetime_s)
       return usage("this set-up began more than seven days ago",
                    "everybody must start again: " + manual_page("docs/start/deploy.md"));
     std::set<ed25519::Point> others;
@@ -291,7 +291,7 @@ class Founding {
       unopened.push_back(node_name(client.roster(), offer.node));
       if (offer.operator_card != own_) continue;
       QUORATE_TRY(const auto responses,
-                  call_step(client, {offer.node}, signers.made.at(id(proposal))));
+                  call_step(client, {offer.node}, signers.endorsements.at(id(proposal))));
       if (auto refused = refusals_of(responses, "your node does not take part yet"))
         return Unexpected(*std::move(refused));
     }
@@ -412,7 +412,7 @@ class Founding {
           } else if (is_leader()) {
             const EpochRecord& root = *std::ranges::find(roots_, "bundle", &EpochRecord::purpose);
             QUORATE_TRY(const statement::Statement statement,
-                        new_statement(root, {statement::Kind::bundle, "", saved_life_s,
+                        new_statement(root, {statement::Kind::bundle, "", saved_lifetime_s,
                                              statement::Bundle{*payload}}));
             QUORATE_TRY(const statement::Request request, make_request(client, statement, {}));
             QUORATE_TRY(const Inboxes inboxes, Inboxes::open(client));
@@ -531,7 +531,7 @@ CommandResult<std::string> set_up_node(const ClientOptions& options, const Obser
            ". Whoever made it could control your node.\n"
            "Have a threshold of operators read you their check code, from `quorate link`.\n",
        "trust", params.is_confirmed}));
-  QUORATE_TRY(const MadeHome new_home, make_home({options.home, {home::format(link)}}));
+  QUORATE_TRY(const CreatedHome new_home, make_home({options.home, {home::format(link)}}));
   QUORATE_CHECK(quorum_domain(new_home.home, link.domain));
   QUORATE_CHECK(trust_hosts(link, observer));
   QUORATE_TRY(const Joined own, join_as_operator(new_home.home, observer, params));

@@ -22,7 +22,7 @@ CommandResult<std::uint64_t> renew_lists(Client& client, const ListRenewalParams
   renewal.signing = {params.root, "", params.credentials};
   renewal.to = params.to;
   QUORATE_TRY(const Revocation renewed, revoke(client, renewal));
-  const CommandResult<MadeKrl> krl =
+  const CommandResult<KrlResult> krl =
       make_krl(client, {renewed.root.root, "", params.credentials, params.to, true});
   if (renewed.failure) return Unexpected(*renewed.failure);
   if (!krl) return Unexpected(krl.error());

@@ -19,7 +19,7 @@ namespace {
 bool is_out_of_order(const signing::NodeReport& node) {
   constexpr std::array faults = {Code::custody_unavailable, Code::ledger_unavailable,
                                  Code::share_missing, Code::rolled_back, Code::clock_behind};
-  return node.conduct == signing::SignerStatus::refused &&
+  return node.status == signing::SignerStatus::refused &&
          std::ranges::any_of(faults, [&](Code fault) { return node.code == number(fault); });
 }
 
@@ -27,7 +27,7 @@ bool is_out_of_order(const signing::NodeReport& node) {
 // purpose, so the words decide. Of a kind that it does not know, a node takes only a small
 // statement.
 bool must_be_upgraded(const signing::NodeReport& node) {
-  if (node.conduct != signing::SignerStatus::refused) return false;
+  if (node.status != signing::SignerStatus::refused) return false;
   if (node.code == number(Code::unknown_kind))
     return node.reason.starts_with(reasons::unknown_kind);
   return node.code == number(Code::too_large) &&
@@ -41,9 +41,9 @@ std::string advice_on_faults(const signing::Report& report) {
   std::size_t possible = 0;
   for (const signing::NodeReport& node : report.nodes) {
     if (is_out_of_order(node)) names += (names.empty() ? "" : ", ") + node.name;
-    if (is_out_of_order(node) || (node.conduct != signing::SignerStatus::refused &&
-                                  node.conduct != signing::SignerStatus::lied &&
-                                  node.conduct != signing::SignerStatus::not_asked))
+    if (is_out_of_order(node) || (node.status != signing::SignerStatus::refused &&
+                                  node.status != signing::SignerStatus::lied &&
+                                  node.status != signing::SignerStatus::not_asked))
       ++possible;
   }
   if (names.empty() || possible < report.threshold) return "";
@@ -56,7 +56,7 @@ std::string advice_on_refusals(const signing::Report& report) {
   if (std::string advice = advice_on_faults(report); !advice.empty()) return advice;
   std::uint32_t code = 0;
   for (const signing::NodeReport& node : report.nodes) {
-    if (node.conduct == signing::SignerStatus::refused && !is_out_of_order(node) &&
+    if (node.status == signing::SignerStatus::refused && !is_out_of_order(node) &&
         !must_be_upgraded(node))
       code = node.code;
   }
@@ -111,7 +111,7 @@ std::string advice_on_refusals(const signing::Report& report) {
 }
 
 bool misses_approvals(const signing::NodeReport& node) {
-  return node.conduct == signing::SignerStatus::refused &&
+  return node.status == signing::SignerStatus::refused &&
          node.code == number(Code::approval_missing);
 }
 
@@ -129,7 +129,7 @@ void advise_upgrade(const signing::Report& report, CommandError& error) {
   for (const signing::NodeReport& node : report.nodes) {
     if (must_be_upgraded(node)) {
       names.push_back(node.name);
-    } else if (node.conduct != signing::SignerStatus::answered) {
+    } else if (node.status != signing::SignerStatus::answered) {
       is_enough = false;
     }
   }
@@ -178,7 +178,7 @@ std::optional<ceremony::SignedTranscript> certificate_of(
 
 NodeOutcome node_outcome(const signing::NodeReport& node) {
   NodeCode code =
-      node.conduct == signing::SignerStatus::refused ? refusal_code(node.code) : node.conduct;
+      node.status == signing::SignerStatus::refused ? refusal_code(node.code) : node.status;
   const std::string reason =
       node.reason + (must_be_upgraded(node) ? "; " + node.name + " must be upgraded for this" : "");
   NodeOutcome outcome{node.name, std::move(code), reason, node.verdict};
@@ -189,8 +189,8 @@ NodeOutcome node_outcome(const signing::NodeReport& node) {
 
 bool is_short_of_approvals(const signing::Report& report) {
   const auto against = std::ranges::count_if(report.nodes, [](const auto& node) {
-    return (node.conduct == signing::SignerStatus::refused && !misses_approvals(node)) ||
-           node.conduct == signing::SignerStatus::lied;
+    return (node.status == signing::SignerStatus::refused && !misses_approvals(node)) ||
+           node.status == signing::SignerStatus::lied;
   });
   return std::ranges::any_of(report.nodes, misses_approvals) &&
          std::ssize(report.nodes) - against >= report.threshold;
@@ -204,12 +204,12 @@ CommandError explain_failure(const Client& client, const ceremony::EpochRecord& 
     out.nodes.push_back(node_outcome(node));
     // The coordinator knows the names of only those nodes that it may ask.
     const ceremony::Member* const member = record.members.find(node.node);
-    if (node.conduct == signing::SignerStatus::not_asked && member != nullptr)
+    if (node.status == signing::SignerStatus::not_asked && member != nullptr)
       out.nodes.back().node = node_name(client.roster(), member->identity);
   }
   const auto is_missing = [](const signing::NodeReport& node) {
-    return node.conduct != signing::SignerStatus::answered &&
-           node.conduct != signing::SignerStatus::refused &&
+    return node.status != signing::SignerStatus::answered &&
+           node.status != signing::SignerStatus::refused &&
            !reasons::has(node.reason, reasons::unknown_client);
   };
   if (out.exit == Exit::too_few && std::ranges::none_of(report.nodes, is_missing))

@@ -44,7 +44,7 @@ class JobLifetime {
       : home_(client.home()),
         params_(params),
         // An ID token in a file is good for one request, and a recording is of one attempt.
-        is_ours_(params.may_need_approvals && params.life.empty() &&
+        is_ours_(params.may_need_approvals && params.lifetime.empty() &&
                  (params.waits || !client.defaults().name.empty()) &&
                  !params.credentials.token.file && !client.options().record) {}
 
@@ -53,7 +53,7 @@ class JobLifetime {
     statement::Statement& statement = job.statement;
     // What is remembered may be of another profile of the root, and whoever waits needs the day.
     if (allowed_s_ == 0)
-      allowed_s_ = params_.waits ? saved_life_s : remembered_request_lifetime(home_, statement);
+      allowed_s_ = params_.waits ? saved_lifetime_s : remembered_request_lifetime(home_, statement);
     statement.not_after = statement.not_before + lifetime_for_approvals(statement, allowed_s_);
   }
 
@@ -145,7 +145,7 @@ CommandResult<statement::Statement> statement_for(const ceremony::EpochRecord& r
                                                   const RequestParams& params, statement::Kind kind,
                                                   statement::Body body, std::uint64_t begin_s) {
   QUORATE_TRY(const std::uint64_t lifetime_s,
-              life_of(params.life, params.save ? Sent::later : Sent::now));
+              parse_request_lifetime(params.lifetime, params.save ? Sent::later : Sent::now));
   return new_statement(record, {kind, params.profile, lifetime_s, std::move(body), begin_s});
 }
 
@@ -366,7 +366,7 @@ SuccessorQuery::~SuccessorQuery() = default;
 std::optional<ceremony::EpochRecord> SuccessorQuery::finish() {
   quorum_.run_until([&] { return asking_->answers.has_value(); });
   asking_->round.reset();
-  const auto says_moved = [&](const rpc::NodeDescription& response) {
+  const auto reports_moved = [&](const rpc::NodeDescription& response) {
     return response.description && response.description->details &&
            std::ranges::any_of(
                response.description->details->successors, [&](const auto& successor) {
@@ -374,7 +374,7 @@ std::optional<ceremony::EpochRecord> SuccessorQuery::finish() {
                         successor.renewals_from <= now_s();
                });
   };
-  if (std::ranges::none_of(rpc::descriptions(quorum_, *asking_->answers), says_moved))
+  if (std::ranges::none_of(rpc::descriptions(quorum_, *asking_->answers), reports_moved))
     return std::nullopt;
   auto successor = agreed_successor(client_, root_);
   if (successor) return *std::move(successor);

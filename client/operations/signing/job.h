@@ -52,12 +52,12 @@ CommandResult<SavedRequest> save_request(SavedRequest saved, Overwrite overwrite
 struct RequestParams {
   std::string root = {};
   std::string profile = {};
-  std::string life = {};  // a period; empty for the usual one
+  std::string lifetime = {};  // a period; empty for the usual one
   Credentials credentials = {};
   std::optional<Path> save = {};  // write the request there, and send nothing
   bool is_forced = false;
   bool waits = false;  // for approvals, if the request needs them: pending_request.h
-  // Without `life`, it lives long enough for approvals: request_signature.h. Else an hour.
+  // Without `lifetime`, it lives long enough for approvals: request_signature.h. Else an hour.
   bool may_need_approvals = false;
   bool looks_for_successor = false;  // for with_root() of job.h
   // The request expires then at the latest, so that nobody approves it after its caller has given

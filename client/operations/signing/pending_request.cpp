@@ -63,7 +63,7 @@ bool is_final(const CommandError& error, const ceremony::EpochRecord& root) {
   if (error.nodes.empty()) return true;  // it failed here, and not at the nodes
   const auto against = std::ranges::count_if(error.nodes, [](const NodeOutcome& node) {
     using enum signing::SignerStatus;
-    const auto is = [&](auto conduct) { return node.code == conduct; };
+    const auto is = [&](auto expected_code) { return node.code == expected_code; };
     return !std::ranges::any_of(std::array{answered, silent, unreachable, unstable}, is) &&
            !requires_approvals(node) && !has_code_of(node, passing_codes);
   });
@@ -93,14 +93,14 @@ class Wait {
     const std::uint64_t begin_ms = rpc::NodeConnections::now_ms();
     for (bool is_first = true; now_s() < end_s_; is_first = false) {
       const ceremony::EpochRecord root = quorum_.newest(record);
-      const InboxAnswers answers = look(root);
+      const InboxAnswers answers = poll_inboxes(root);
       const std::vector<signing::PendingEntry> copies = stored_by_members(answers, root, id_);
       const signing::PendingSummary summary = signing::summarize(copies, root.members.threshold);
       if (is_first) announce(root, summary, refusal);
       report_updates(summary);
       const bool has_more_in_file = read_file_again();
       const bool has_more = inboxes_.collect(root, copies, offers_, request_) || has_more_in_file;
-      if (has_more || (is_worth_sending(root, answers, summary) && take_turn(sendings_, ""))) {
+      if (has_more || (is_worth_sending(root, answers, summary) && claim_attempt(sendings_, ""))) {
         CommandResult<Signature> signature = send(root);
         if (signature || is_final(signature.error(), root)) return signature;
       }
@@ -119,17 +119,17 @@ class Wait {
   }
 
  private:
-  static bool take_turn(signing::Pauses& pauses, const std::string& node) {
-    return pauses.take_turn(node, rpc::NodeConnections::now_ms());
+  static bool claim_attempt(signing::Pauses& pauses, const std::string& node) {
+    return pauses.claim_attempt(node, rpc::NodeConnections::now_ms());
   }
 
   // A node that was away has not said yet whether it has an inbox.
-  InboxAnswers look(const ceremony::EpochRecord& root) {
+  InboxAnswers poll_inboxes(const ceremony::EpochRecord& root) {
     const auto is_back = [&](const rpc::NodeDescription& response) {
       const rpc::Link* const link = quorum_.find(response.node.identity);
       return !response.description && link != nullptr && !link->problem();
     };
-    if (std::ranges::any_of(inboxes_.described(), is_back) && take_turn(descriptions_, ""))
+    if (std::ranges::any_of(inboxes_.described(), is_back) && claim_attempt(descriptions_, ""))
       inboxes_.describe_again();
     return inboxes_.call_members(root, inbox_call_for(id_));
   }
@@ -164,7 +164,7 @@ class Wait {
   }
 
   void report_once(const std::string& line) {
-    if (told_.insert(line).second) client_.observer().note(line);
+    if (reported_lines_.insert(line).second) client_.observer().note(line);
   }
 
   void report_updates(const signing::PendingSummary& summary) {
@@ -204,7 +204,7 @@ class Wait {
     std::vector<std::string> nodes;
     for (const rpc::NodeInbox& answer : answers) {
       if (answer.pending_requests && answer.pending_requests->empty() &&
-          take_turn(reminders_, answer.node.name))
+          claim_attempt(reminders_, answer.node.name))
         nodes.push_back(answer.node.name);
     }
     if (!nodes.empty()) inboxes_.bring_all(root, request_, nodes);
@@ -232,7 +232,7 @@ class Wait {
   signing::PendingId id_;
   std::uint64_t end_s_;
   bool is_unsent_ = false;  // too few nodes have judged the request as it is now
-  std::set<std::string> told_;
+  std::set<std::string> reported_lines_;
   signing::Pauses sendings_{minute_ms};
   signing::Pauses descriptions_{minute_ms};
   signing::Pauses reminders_{5 * minute_ms};
@@ -449,11 +449,11 @@ bool Inboxes::collect(const ceremony::EpochRecord& root,
   const std::size_t threshold = root.members.threshold;
   const signing::PendingId id = statement::request_id(request.statement);
   signing::NewApprovals found = signing::new_approvals(request, copies, threshold, now_s());
-  std::map<std::string, bool> has_turn;
+  std::map<std::string, bool> may_attempt;
   for (const auto& [node, approval] : found.doubtful) {
-    if (!has_turn.contains(node))
-      has_turn[node] = offers.take_turn(node, rpc::NodeConnections::now_ms());
-    if (!has_turn[node]) continue;
+    if (!may_attempt.contains(node))
+      may_attempt[node] = offers.claim_attempt(node, rpc::NodeConnections::now_ms());
+    if (!may_attempt[node]) continue;
     // Each goes alone, because a node refuses all evidence for one piece that is wrong.
     statement::Request trial = signing::without_approvals(request);
     if (!statement::add_evidence(trial, approval)) continue;

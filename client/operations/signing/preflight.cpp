@@ -118,7 +118,7 @@ CommandResult<Done> Preflight::finish() {
   signing::Report report{signing::Outcome::too_few_nodes, root_.members.threshold, {}, 0};
   std::map<SignerStatus, std::size_t> count;
   for (const ceremony::Member& member : root_.members.members)
-    ++count[report.nodes.emplace_back(report_of(member)).conduct];
+    ++count[report.nodes.emplace_back(report_of(member)).status];
   if (count[SignerStatus::refused] == 0 || count[SignerStatus::answered] >= threshold)
     return Done{};
   if (count[SignerStatus::answered] + count[SignerStatus::unreachable] < threshold)

@@ -139,7 +139,7 @@ std::set<frost::Identifier> nodes_with(const signing::Report& report,
                                        signing::SignerStatus signer_status) {
   std::set<frost::Identifier> members;
   for (const signing::NodeReport& node : report.nodes) {
-    if (node.conduct == signer_status) members.insert(node.node);
+    if (node.status == signer_status) members.insert(node.node);
   }
   return members;
 }
@@ -188,9 +188,9 @@ Signature signature_of(Client& client, const signing::Task& task, const Answers&
   std::set<frost::Identifier> signers;
   for (const signing::NodeReport& node : finished.nodes) {
     const bool is_notable =
-        node.conduct != signing::SignerStatus::answered &&
-        node.conduct != signing::SignerStatus::not_asked &&
-        (node.conduct != signing::SignerStatus::silent || task.calls_all_signers);
+        node.status != signing::SignerStatus::answered &&
+        node.status != signing::SignerStatus::not_asked &&
+        (node.status != signing::SignerStatus::silent || task.calls_all_signers);
     const bool has_signed = finished.verdicts.contains(node.node);
     if (has_signed) {
       signers.insert(node.node);
@@ -210,7 +210,7 @@ bool carry_handover(Client& client, rpc::NodeConnections& quorum, const Answers&
   if (std::ranges::count(nodes, number(Code::handover_pending), &signing::NodeReport::code) == 0)
     return false;
   rpc::ConnectedNodes connected(quorum, client.options().timeout());
-  const CommandResult<home::QuorumSnapshot> snapshot = client.survey(connected);
+  const CommandResult<home::QuorumSnapshot> snapshot = client.fetch_snapshot(connected);
   return snapshot &&
          !ceremony::carry_handover(connected, *snapshot, answers.task.record).finished.empty();
 }
@@ -294,13 +294,13 @@ CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord&
       // A release without guests describes itself only to clients that it knows.
       if (answers[i].lasts_s ||
           (description && !description->features.contains(encoding::guests_feature))) {
-        node.conduct = SignerStatus::answered;
+        node.status = SignerStatus::answered;
         passes.members.insert(member.identity);
         continue;
       }
       const Error& error = answers[i].lasts_s.error();
       const bool has_refused = description && !is_unanswered(error);
-      node.conduct = has_refused ? SignerStatus::refused : SignerStatus::unreachable;
+      node.status = has_refused ? SignerStatus::refused : SignerStatus::unreachable;
       node.code = has_refused ? number(error.code) : 0;
       node.reason = printable(error.message);
       refusals += has_refused ? 1 : 0;
@@ -335,7 +335,7 @@ CommandResult<Signature> gather_as_guest(Client& client, const Underway& underwa
   return result;
 }
 
-constexpr std::uint64_t lifetime_remembered_s = 7 * saved_life_s;
+constexpr std::uint64_t lifetime_remembered_s = 7 * saved_lifetime_s;
 
 Path lifetime_file(const home::Home& home, const statement::Statement& statement) {
   return home.requests() / (statement.root + "." + statement.profile + ".life");
@@ -365,10 +365,10 @@ Path pending_file(const Client& client, const statement::Request& request) {
          (signing::short_id(statement::request_id(request.statement)) + ".request");
 }
 
-CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent) {
-  if (option.empty()) return sent == Sent::now ? default_lifetime_s : saved_life_s;
+CommandResult<std::uint64_t> parse_request_lifetime(const std::string& option, Sent sent) {
+  if (option.empty()) return sent == Sent::now ? default_lifetime_s : saved_lifetime_s;
   QUORATE_TRY(const std::uint64_t lifetime_s, parse_period(option));
-  if (lifetime_s == 0 || lifetime_s > statement::longest_life_s) {
+  if (lifetime_s == 0 || lifetime_s > statement::max_request_lifetime_s) {
     return usage("--life is " + option + ", but a request is valid for at most 7d");
   }
   return lifetime_s;
@@ -521,19 +521,20 @@ std::uint64_t lifetime_for_approvals(const statement::Statement& statement,
                                      std::uint64_t allowed_s) {
   const std::uint64_t end_s = certificate_end(statement).value_or(UINT64_MAX);
   const std::uint64_t useful_s = end_s - std::min(end_s, statement.not_before);
-  return std::clamp(std::min(useful_s, allowed_s), default_lifetime_s, saved_life_s);
+  return std::clamp(std::min(useful_s, allowed_s), default_lifetime_s, saved_lifetime_s);
 }
 
 std::optional<std::uint64_t> shorter_lifetime(const CommandError& refusal,
                                               std::uint64_t lifetime_s) {
   if (refusal.code == CommandCode::pending || lifetime_s <= default_lifetime_s) return std::nullopt;
-  std::optional<std::uint64_t> least_s;
+  std::optional<std::uint64_t> min_limit_s;
   for (const NodeOutcome& node : refusal.nodes) {
     if (node.code == Code::life)
-      least_s = std::min(least_s.value_or(UINT64_MAX), node.max_lifetime_s);
+      min_limit_s = std::min(min_limit_s.value_or(UINT64_MAX), node.max_lifetime_s);
   }
-  if (!least_s) return std::nullopt;
-  return *least_s < lifetime_s ? std::max(*least_s, default_lifetime_s) : default_lifetime_s;
+  if (!min_limit_s) return std::nullopt;
+  return *min_limit_s < lifetime_s ? std::max(*min_limit_s, default_lifetime_s)
+                                   : default_lifetime_s;
 }
 
 std::uint64_t remembered_request_lifetime(const home::Home& home,
@@ -542,7 +543,7 @@ std::uint64_t remembered_request_lifetime(const home::Home& home,
   std::uint64_t lifetime_s = 0;
   std::uint64_t until_s = 0;
   text >> lifetime_s >> until_s;
-  return now_s() < until_s ? lifetime_s : saved_life_s;
+  return now_s() < until_s ? lifetime_s : saved_lifetime_s;
 }
 
 void remember_request_lifetime(const home::Home& home, const statement::Statement& statement,
@@ -565,7 +566,7 @@ Status bind_to_client(const Client& client, statement::Statement& statement) {
 CommandResult<Signature> sign_joint(Client& client, const ceremony::EpochRecord& record,
                                     statement::Statement& statement,
                                     const Credentials& credentials) {
-  if (client.is_operator()) statement.not_after = statement.not_before + saved_life_s;
+  if (client.is_operator()) statement.not_after = statement.not_before + saved_lifetime_s;
   CommandResult<Signature> signature = sign(client, record, statement, credentials);
   const auto lifetime_s =
       signature ? std::nullopt

@@ -32,11 +32,11 @@ struct Signature {
 
 // How long a request may be sent, in seconds. A saved one lives longer: it may wait for approvals.
 inline constexpr std::uint64_t default_lifetime_s = std::uint64_t{60} * 60;
-inline constexpr std::uint64_t saved_life_s = std::uint64_t{24} * 60 * 60;
+inline constexpr std::uint64_t saved_lifetime_s = std::uint64_t{24} * 60 * 60;
 
 // Reads --life, which may be empty. Fails with `usage` unless it is a period of at most seven days.
 enum class Sent { now, later };
-CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent);
+CommandResult<std::uint64_t> parse_request_lifetime(const std::string& option, Sent sent);
 
 struct StatementParams {
   statement::Kind kind;

@@ -98,7 +98,7 @@ class PendingBundle {
   // Signs with what this client can reach: the roots of its quorum, and its owner's keys.
   CommandResult<Done> sign_all() {
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client_.known_roots().list());
-    for (const TrustRoot* const root : asked()) {
+    for (const TrustRoot* const root : update_rule_roots()) {
       if (!missing()) break;
       if (has_signed(*root)) continue;
       const auto own_record = std::ranges::find_if(known, [&](const ceremony::EpochRecord& record) {
@@ -127,7 +127,7 @@ class PendingBundle {
   }
 
   // The roots in the update rule of the previous bundle, then those in this bundle's own rule.
-  std::vector<const TrustRoot*> asked() const {
+  std::vector<const TrustRoot*> update_rule_roots() const {
     std::vector<const TrustRoot*> out;
     std::set<Bytes> keys;
     const auto add = [&](const BundleContents& bundle) {
@@ -480,8 +480,8 @@ CommandResult<std::optional<PublishedBundle>> renew_bundle(Client& client,
     if (is_current && params.when == RenewBundleParams::When::outdated) break;
     QUORATE_TRY(last, sign_next_bundle(client, params, before, is_resumed));
     // Where others must sign too, a second bundle would only wait for them again.
-    const bool is_as_asked = params.added.empty() && !params.ttl_s;
-    if (is_resumed && is_as_asked && params.when == RenewBundleParams::When::always) break;
+    const bool has_no_overrides = params.added.empty() && !params.ttl_s;
+    if (is_resumed && has_no_overrides && params.when == RenewBundleParams::When::always) break;
   }
   return last;
 }

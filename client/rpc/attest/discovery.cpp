@@ -21,14 +21,14 @@ struct Discovery::QueriedQuorum {
       : loop(io), home(std::move(its_home)), again(io) {}
 
   void take_roster() {
-    if (keeper && keeper->roster() != home->roster) home = home->with(keeper->roster());
+    if (updater && updater->roster() != home->roster) home = home->with(updater->roster());
   }
 
   boost::asio::io_context& loop;
   std::shared_ptr<const QuorumHome> home;
   rpc::Timer again;
   bool is_retried = false;
-  std::shared_ptr<rpc::RosterUpdater> keeper;  // none while the roster can't be read
+  std::shared_ptr<rpc::RosterUpdater> updater;  // none while the roster can't be read
   std::unique_ptr<rpc::NodeConnections> quorum;
   std::optional<rpc::Round> round;
   std::optional<rpc::UpdatingRoots> updating;
@@ -203,18 +203,18 @@ Result<ProfileKey> choose(const Ballot<ProfileKey>& ballot, const std::string& w
 
 Discovery::Discovery(boost::asio::io_context& loop, QuorumHomes homes, attestation::Policy policy,
                      rpc::Milliseconds timeout, std::function<void(Found)> found)
-    : policy_(std::move(policy)), found_(std::move(found)), turn_(loop) {
+    : policy_(std::move(policy)), found_(std::move(found)), step_timer_(loop) {
   for (auto& home : homes) {
     QueriedQuorum& query =
-        *asked_.emplace_back(std::make_unique<QueriedQuorum>(loop, std::move(home)));
+        *queried_quorums_.emplace_back(std::make_unique<QueriedQuorum>(loop, std::move(home)));
     // What the keeper has to say shows in `missing`, if it matters.
-    query.keeper = rpc::RosterUpdater::open(query.home->folder,
-                                            {[](const std::string&) {}, [](const rpc::Unknown&) {}})
-                       .value_or(nullptr);
+    query.updater = rpc::RosterUpdater::open(
+                        query.home->folder, {[](const std::string&) {}, [](const rpc::Unknown&) {}})
+                        .value_or(nullptr);
     query.take_roster();
     call(query, timeout);
   }
-  turn_.after(rpc::Milliseconds(0), [this] { conclude(); });
+  step_timer_.after(rpc::Milliseconds(0), [this] { conclude(); });
 }
 
 Discovery::~Discovery() = default;
@@ -227,10 +227,10 @@ void Discovery::call(QueriedQuorum& query, rpc::Milliseconds timeout) {
       rpc::NodeConnections::make(query.loop, query.home->identity, query.home->roster.nodes);
   if (!quorum) {
     query.updated.emplace();
-    return turn_.after(rpc::Milliseconds(0), [this] { conclude(); });
+    return step_timer_.after(rpc::Milliseconds(0), [this] { conclude(); });
   }
   query.quorum = *std::move(quorum);
-  query.quorum->keep_roster(query.keeper);
+  query.quorum->keep_roster(query.updater);
   query.round.emplace(*query.quorum, rpc::describe_questions(*query.quorum),
                       rpc::Round::Options{timeout, rpc::WaitPolicy::first_failure},
                       [this, timeout, &query](const rpc::Answers& answers) {
@@ -249,22 +249,22 @@ void Discovery::update(QueriedQuorum& query, std::vector<NodeDescription> answer
 }
 
 void Discovery::learn(QueriedQuorum& query, rpc::UpdatedRoots updated, rpc::Milliseconds timeout) {
-  if (query.keeper) {
-    query.keeper->learn(*query.quorum);
+  if (query.updater) {
+    query.updater->learn(*query.quorum);
     query.take_roster();
-    if (!query.keeper->take_found().empty() && !std::exchange(query.is_retried, true)) {
+    if (!query.updater->take_found().empty() && !std::exchange(query.is_retried, true)) {
       // By another turn of the loop, since what calls here goes then.
       return query.again.after(rpc::Milliseconds(0),
                                [this, timeout, &query] { call(query, timeout); });
     }
   }
   query.updated = std::move(updated);
-  turn_.after(rpc::Milliseconds(0), [this] { conclude(); });
+  step_timer_.after(rpc::Milliseconds(0), [this] { conclude(); });
 }
 
 void Discovery::conclude() {
-  const bool is_complete =
-      std::ranges::all_of(asked_, [](const auto& query) { return query->updated.has_value(); });
+  const bool is_complete = std::ranges::all_of(
+      queried_quorums_, [](const auto& query) { return query->updated.has_value(); });
   if (!found_ || !is_complete) return;
   Found found;
   for (const attestation::Root& root : policy_.roots()) {
@@ -272,7 +272,7 @@ void Discovery::conclude() {
     Error error{Code::unknown_root,
                 "none of the quorums that were contacted has this root of the policy"};
     bool has_seat = false;
-    for (const auto& query : asked_) {
+    for (const auto& query : queried_quorums_) {
       auto source = source_in({*query->home, query->updated->answers, query->updated->roots},
                               query->home, root);
       if (!source) {
@@ -303,8 +303,9 @@ void add_constraints(const RootSource& source, const std::vector<NodeDescription
     if (!answer.description || !answer.description->access) continue;
     if (source.record.members.find(answer.node.identity) == nullptr) continue;
     if (source.node && *source.node != answer.node.identity) continue;
-    found.said.push_back({source.root, source.record.root, *answer.description->access,
-                          source.node ? std::size_t{1} : source.record.members.threshold});
+    found.node_constraints.push_back(
+        {source.root, source.record.root, *answer.description->access,
+         source.node ? std::size_t{1} : source.record.members.threshold});
   }
 }
 
@@ -360,9 +361,9 @@ std::vector<Offer> offers_for(const std::vector<NodeConstraints>& responses,
 }
 
 Result<AgreedConstraints> terms_of(const Found& found, const std::string& profile) {
-  if (found.said.empty() && !found.missing.empty())
+  if (found.node_constraints.empty() && !found.missing.empty())
     return Unexpected(found.missing.begin()->second);
-  return agree(found.said, profile);
+  return agree(found.node_constraints, profile);
 }
 
 Result<std::shared_ptr<const QuorumHome>> QuorumHome::open(const home::Home& home, std::string name,

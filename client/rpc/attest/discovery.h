@@ -112,12 +112,12 @@ struct RootSource {
 };
 
 struct Found {
-  std::vector<RootSource> sources;       // in the policy's order
-  std::vector<NodeConstraints> said;     // by the nodes of those
+  std::vector<RootSource> sources;                // in the policy's order
+  std::vector<NodeConstraints> node_constraints;  // by the nodes of those
   std::map<std::string, Error> missing;  // threshold roots and nodes without a source, and why
 };
 
-// Adds to `found.said` what the source's nodes have answered.
+// Adds to `found.node_constraints` what the source's nodes have answered.
 void add_constraints(const RootSource& source, const std::vector<rpc::NodeDescription>& answers,
                      Found& found);
 
@@ -147,8 +147,8 @@ class Discovery {
 
   attestation::Policy policy_;
   std::function<void(Found)> found_;
-  std::vector<std::unique_ptr<QueriedQuorum>> asked_;
-  rpc::Timer turn_;
+  std::vector<std::unique_ptr<QueriedQuorum>> queried_quorums_;
+  rpc::Timer step_timer_;
 };
 
 }  // namespace quorate::attest

@@ -52,7 +52,7 @@ class RootRequest {
   RootSource source_;
   Bytes request_;
   std::unique_ptr<rpc::NodeConnections> quorum_;
-  ResultCallback told_;
+  ResultCallback on_result_;
   std::optional<rpc::Signing> signing_;
   std::optional<rpc::RequestPresenter> showing_;
   std::optional<signing::Task> shown_;
@@ -73,8 +73,8 @@ class Gathering::Work {
         access_(*statement::parse_access(payload_)),
         listener_(std::move(listener)),
         envelope_(assignment_.begun),
-        tally_(assignment_.policy, ways()),
-        turn_(loop) {
+        tally_(assignment_.policy, requester_kinds()),
+        step_timer_(loop) {
     count_what_is_there();
     go_on();
   }
@@ -85,7 +85,7 @@ class Gathering::Work {
     return found == assignment_.sources.end() ? nullptr : &*found;
   }
 
-  std::map<std::string, RequesterKind> ways() const {
+  std::map<std::string, RequesterKind> requester_kinds() const {
     std::map<std::string, RequesterKind> out;
     for (const Root& root : assignment_.policy.roots()) {
       const std::string& name = root.trust.name;
@@ -99,21 +99,21 @@ class Gathering::Work {
     return out;
   }
 
-  attestation::Endorsements judge(const attestation::Envelope& envelope) const;
+  attestation::Endorsements verify_endorsements(const attestation::Envelope& envelope) const;
   bool is_subject(const Root& root) const;
   void count_what_is_there();
   void explain_absence(const Root& root);
 
   // By another turn of the loop: whoever told us must have returned before its connections go.
   void go_on() {
-    turn_.after(rpc::Milliseconds(0), [this] { advance(); });
+    step_timer_.after(rpc::Milliseconds(0), [this] { advance(); });
   }
   void advance();
   void call(const std::string& name);
   void call_quorum(const RootSource& source);
   void request_as_person(const Root& root);
   void take(RootResult result);
-  void tell(RootOutcome outcome) {
+  void record_outcome(RootOutcome outcome) {
     if (listener_.heard) listener_.heard(outcome);
     tally_.heard(std::move(outcome));
   }
@@ -125,12 +125,13 @@ class Gathering::Work {
   Listener listener_;
   attestation::Envelope envelope_;
   Tally tally_;
-  std::map<std::string, std::unique_ptr<RootRequest>> asked_;
-  rpc::Timer turn_;
+  std::map<std::string, std::unique_ptr<RootRequest>> root_requests_;
+  rpc::Timer step_timer_;
 };
 
 // The eyes of a verifier decide what counts, also of what somebody brought.
-attestation::Endorsements Gathering::Work::judge(const attestation::Envelope& envelope) const {
+attestation::Endorsements Gathering::Work::verify_endorsements(
+    const attestation::Envelope& envelope) const {
   attestation::Endorsements vouching = attestation::who_vouches(
       envelope, assignment_.policy, assignment_.means.tokens, assignment_.now_s);
   attestation::discount_subject(vouching, assignment_.policy, access_);
@@ -143,7 +144,7 @@ bool Gathering::Work::is_subject(const Root& root) const {
 }
 
 void Gathering::Work::count_what_is_there() {
-  const attestation::Endorsements vouching = judge(envelope_);
+  const attestation::Endorsements vouching = verify_endorsements(envelope_);
   for (const Root& root : assignment_.policy.roots()) {
     if (is_subject(root)) {
       tally_.heard({root.trust.name, Kind::not_asked, "",
@@ -192,7 +193,7 @@ void Gathering::Work::advance() {
     for (const std::string& name : names) call(name);
   }
   if (!tally_.is_over()) return;
-  asked_.clear();  // whoever has not answered is not needed any more
+  root_requests_.clear();  // whoever has not answered is not needed any more
   Gathered gathered{std::move(envelope_), tally_.is_met(), tally_.lacks_only_reach(),
                     tally_.outcomes()};
   const auto done = std::exchange(listener_.done, {});
@@ -220,7 +221,7 @@ void Gathering::Work::call_quorum(const RootSource& source) {
                 assignment_.means.requester_evidence(request.statement));
     for (statement::Evidence& proof : evidence)
       QUORATE_CHECK(statement::add_evidence(request, std::move(proof)));
-    QUORATE_TRY(asked_[source.root],
+    QUORATE_TRY(root_requests_[source.root],
                 RootRequest::begin(loop_, source, request, assignment_.timeout,
                                    [this](RootResult result) { take(std::move(result)); }));
     return Done{};
@@ -249,7 +250,7 @@ void Gathering::Work::take(RootResult result) {
     const Root& root = *assignment_.policy.find(outcome.root);
     attestation::Envelope next = envelope_;
     next.signatures.push_back({root.keyid(), std::move(result.signature)});
-    const attestation::Endorsements vouching = judge(next);
+    const attestation::Endorsements vouching = verify_endorsements(next);
     if (next.signatures.size() > attestation::signature_count_limit) {
       outcome.kind = Kind::not_needed;
       outcome.reason = "an attestation holds at most 16 signatures";
@@ -263,7 +264,7 @@ void Gathering::Work::take(RootResult result) {
       outcome.reason = report == vouching.roots.end() ? "" : report->why;
     }
   }
-  tell(std::move(outcome));
+  record_outcome(std::move(outcome));
   go_on();
 }
 
@@ -297,8 +298,8 @@ std::string_view name(Kind kind) {
   return "";
 }
 
-Tally::Tally(attestation::Policy policy, std::map<std::string, RequesterKind> ways)
-    : policy_(std::move(policy)), open_(std::move(ways)) {}
+Tally::Tally(attestation::Policy policy, std::map<std::string, RequesterKind> requester_kinds)
+    : policy_(std::move(policy)), open_(std::move(requester_kinds)) {}
 
 std::vector<std::string> Tally::next() {
   if (is_met()) return {};
@@ -366,7 +367,7 @@ std::vector<home::RosterNode> members_of(const RootSource& source) {
 }
 
 std::string code_of(const NodeReport& node) {
-  if (node.conduct != SignerStatus::refused) return std::string(signing::name(node.conduct));
+  if (node.status != SignerStatus::refused) return std::string(signing::name(node.status));
   const std::optional<Code> known = code_of_number(node.code);
   return known ? std::string(name(*known)) : "code " + std::to_string(node.code);
 }
@@ -376,10 +377,10 @@ std::string common_code(const std::vector<NodeReport>& nodes) {
   std::string best;
   std::ptrdiff_t max_count = 0;
   for (const NodeReport& node : nodes) {
-    if (node.conduct != SignerStatus::refused) continue;
+    if (node.status != SignerStatus::refused) continue;
     const std::string code = code_of(node);
     const auto count = std::ranges::count_if(nodes, [&](const NodeReport& other) {
-      return other.conduct == SignerStatus::refused && code_of(other) == code;
+      return other.status == SignerStatus::refused && code_of(other) == code;
     });
     if (count > max_count) {
       best = code;
@@ -391,7 +392,7 @@ std::string common_code(const std::vector<NodeReport>& nodes) {
 
 std::string reason_of(const std::vector<NodeReport>& nodes, const std::string& code) {
   const auto found = std::ranges::find_if(nodes, [&](const NodeReport& node) {
-    return node.conduct == SignerStatus::refused && code_of(node) == code;
+    return node.status == SignerStatus::refused && code_of(node) == code;
   });
   return found == nodes.end() ? "" : found->reason;
 }
@@ -413,7 +414,7 @@ RootRequest::RootRequest(const RootSource& source, const statement::Request& req
     : source_(source),
       request_(statement::encode(request)),
       quorum_(std::move(quorum)),
-      told_(std::move(on_result)) {}
+      on_result_(std::move(on_result)) {}
 
 Result<std::unique_ptr<RootRequest>> RootRequest::begin(boost::asio::io_context& loop,
                                                         const RootSource& source,
@@ -453,7 +454,7 @@ Result<std::unique_ptr<RootRequest>> RootRequest::begin(boost::asio::io_context&
 // With approvals the same request may be sent again.
 void RootRequest::refuse(RootOutcome outcome) {
   if (outcome.code == name(Code::approval_missing)) outcome.request = request_;
-  told_({std::move(outcome)});
+  on_result_({std::move(outcome)});
 }
 
 void RootRequest::on_end(const rpc::SigningEnd& end) {
@@ -465,7 +466,7 @@ void RootRequest::on_end(const rpc::SigningEnd& end) {
     return;
   }
   const auto& finished = std::get<signing::Finished>(end);
-  told_({{source_.root, Kind::vouched, "", "", finished.nodes}, finished.signature});
+  on_result_({{source_.root, Kind::vouched, "", "", finished.nodes}, finished.signature});
 }
 
 rpc::Milliseconds RootRequest::time_left() const {
@@ -506,16 +507,16 @@ void RootRequest::on_shown(const rpc::RequestPresenter::Reports& reports) {
     return;
   }
   if (reports.empty()) {
-    told_({{source_.root, Kind::unreachable, std::string(name(Code::too_few_nodes)),
-            "its verdict is available only while enough nodes of its quorum answer"}});
+    on_result_({{source_.root, Kind::unreachable, std::string(name(Code::too_few_nodes)),
+                 "its verdict is available only while enough nodes of its quorum answer"}});
     return;
   }
   const NodeReport& report = reports.front();
   RootOutcome outcome{source_.root, Kind::refused, code_of(report), report.reason, reports};
-  if (report.conduct == SignerStatus::silent || report.conduct == SignerStatus::unreachable) {
+  if (report.status == SignerStatus::silent || report.status == SignerStatus::unreachable) {
     outcome.kind = Kind::unreachable;
   }
-  const bool has_approved = report.conduct == SignerStatus::answered && report.verdict &&
+  const bool has_approved = report.status == SignerStatus::answered && report.verdict &&
                             report.verdict->problem.empty() && report.verdict->decided() != nullptr;
   if (!has_approved) {
     if (report.verdict && !report.verdict->problem.empty())
@@ -523,7 +524,7 @@ void RootRequest::on_shown(const rpc::RequestPresenter::Reports& reports) {
     refuse(std::move(outcome));
     return;
   }
-  told_({{source_.root, Kind::vouched, "", "", reports}, report.verdict->signed_verdict});
+  on_result_({{source_.root, Kind::vouched, "", "", reports}, report.verdict->signed_verdict});
 }
 
 }  // namespace quorate::attest

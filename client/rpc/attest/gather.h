@@ -64,7 +64,7 @@ enum class RequesterKind { machine, person };
 class Tally {
  public:
   // Roots without a way are not asked.
-  Tally(attestation::Policy policy, std::map<std::string, RequesterKind> ways);
+  Tally(attestation::Policy policy, std::map<std::string, RequesterKind> requester_kinds);
 
   // Whom to ask now; again and again, until it names nobody: then an answer is awaited, or it is
   // over.

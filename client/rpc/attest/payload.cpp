@@ -22,7 +22,7 @@ const char* field_of(Params::Confirmation kind) {
   return "";
 }
 
-Result<std::uint64_t> life_of(const Params& params, const AgreedConstraints& constraints) {
+Result<std::uint64_t> choose_lifetime(const Params& params, const AgreedConstraints& constraints) {
   if (!params.ttl_s) return std::min(default_lifetime_s, constraints.max_lifetime_s);
   if (*params.ttl_s > 0 && *params.ttl_s <= constraints.max_lifetime_s) return *params.ttl_s;
   return fail(Code::validity_not_allowed, "profile " + constraints.profile + " allows at most " +
@@ -46,7 +46,7 @@ Result<Bytes> canonical_of(const json& payload) {
 
 Result<Bytes> compose(const Params& params, const AgreedConstraints& constraints,
                       std::uint64_t now_s, Entropy& entropy) {
-  QUORATE_TRY(const std::uint64_t lifetime_s, life_of(params, constraints));
+  QUORATE_TRY(const std::uint64_t lifetime_s, choose_lifetime(params, constraints));
   ByteArray<16> id;
   entropy.fill(id);
   json subject = {{"id", params.person}};

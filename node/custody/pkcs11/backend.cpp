@@ -86,7 +86,7 @@ class TokenBackend final : public Backend, private ResidentShares {
   TokenBackend& operator=(const TokenBackend&) = delete;
   ~TokenBackend() override { engine_->stop(); }
 
-  WrapMode wrap_mode() const override { return mode_of(sealing().way); }
+  WrapMode wrap_mode() const override { return mode_of(sealing().wrap_variant); }
   KeyId seal_key() const override { return engine_->connection().seal_key(); }
   Health health() const override { return engine_->health(); }
   std::string description() const override { return "pkcs11"; }
@@ -96,7 +96,7 @@ class TokenBackend final : public Backend, private ResidentShares {
 
   Result<Bytes> wrap(const KeyId& key, const DataKey& data_key, ByteView aad,
                      Entropy& entropy) override {
-    Bytes iv(iv_size(sealing().way));
+    Bytes iv(iv_size(sealing().wrap_variant));
     entropy.fill(iv);
     // The job gets its own copy of the key, which is wiped with the job, because the caller may
     // time out before a slow token returns.
@@ -110,7 +110,7 @@ class TokenBackend final : public Backend, private ResidentShares {
   }
 
   Result<DataKey> unwrap(const KeyId& key, ByteView wrapped, ByteView aad) override {
-    if (!is_wrapped_size(sealing().way, wrapped.size())) {
+    if (!is_wrapped_size(sealing().wrap_variant, wrapped.size())) {
       return fail(Code::blob_damaged,
                   "sealed data is damaged: the wrapped data key has a wrong length");
     }
@@ -126,7 +126,7 @@ class TokenBackend final : public Backend, private ResidentShares {
   Result<DataKey> unwrap_for(const KeyId& key, ByteView wrapped, ByteView aad,
                              const Payload& payload) override {
     if (!engine_->connection().may_have_namesakes(key) ||
-        !is_wrapped_size(sealing().way, wrapped.size())) {
+        !is_wrapped_size(sealing().wrap_variant, wrapped.size())) {
       return unwrap(key, wrapped, aad);
     }
     const auto copy = [](ByteView bytes) { return Bytes(bytes.begin(), bytes.end()); };

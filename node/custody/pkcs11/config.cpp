@@ -36,9 +36,10 @@ bool names_more_than_a_token(P11KitUri* uri) {
 constexpr std::uint8_t longer_form = 0;
 constexpr std::size_t max_mac_key_length = 512;
 
-Result<WrapVariant> way_of(std::uint8_t number) {
+Result<WrapVariant> parse_wrap_variant(std::uint8_t number) {
   const WrapVariant variant{number};
-  if (std::find(every_way.begin(), every_way.end(), variant) == every_way.end()) {
+  if (std::find(all_wrap_variants.begin(), all_wrap_variants.end(), variant) ==
+      all_wrap_variants.end()) {
     return fail(Code::io,
                 "the node's secrets are sealed with a key wrap mode that this release does not "
                 "know; run the release that created the node, or a newer one");
@@ -53,7 +54,7 @@ Result<Sealing> read_sealing(Reader reader) {
   if (is_longer) {
     QUORATE_TRY(number, reader.u8("way"));
   }
-  QUORATE_TRY(sealing.way, way_of(number));
+  QUORATE_TRY(sealing.wrap_variant, parse_wrap_variant(number));
   QUORATE_TRY(sealing.seal_key, reader.array<16>("seal key"));
   if (is_longer) {
     QUORATE_TRY(const std::uint8_t shares, reader.u8("shares"));
@@ -124,12 +125,12 @@ std::string to_string(const TokenUri& token) {
 }
 
 Bytes encode(const Sealing& sealing) {
-  const auto way = static_cast<std::uint8_t>(sealing.way);
+  const auto wrap_variant = static_cast<std::uint8_t>(sealing.wrap_variant);
   const bool is_short = sealing.existing_key.empty() && sealing.mac_key.empty() &&
                         sealing.shares == Sealing::Shares::own_keys;
   encoding::Writer out;
   if (!is_short) out.u8(longer_form);
-  out.u8(way).raw(sealing.seal_key);
+  out.u8(wrap_variant).raw(sealing.seal_key);
   if (!is_short) {
     out.u8(static_cast<std::uint8_t>(sealing.shares));
     out.str(sealing.existing_key).blob(sealing.mac_key);

@@ -50,7 +50,7 @@ enum class WrapVariant : std::uint8_t {
 };
 
 // All variants, in the order in which `init` tries them.
-inline constexpr std::array every_way = {
+inline constexpr std::array all_wrap_variants = {
     WrapVariant::gcm,       WrapVariant::gcm_iv_in_buffer, WrapVariant::gcm_iv_appended,
     WrapVariant::cbc,       WrapVariant::oaep_sha256,      WrapVariant::oaep_sha1,
     WrapVariant::oaep_here,
@@ -64,7 +64,7 @@ constexpr WrapMode mode_of(WrapVariant variant) {
 // wrapped, which key is the seal key, and the canary. It is stored in node.db and is fixed for the
 // node's lifetime.
 struct Sealing {
-  WrapVariant way = WrapVariant::gcm;
+  WrapVariant wrap_variant = WrapVariant::gcm;
   ByteArray<16> seal_key{};
   Bytes canary;
   // The label of the seal key if that key existed before `init`, and empty otherwise.

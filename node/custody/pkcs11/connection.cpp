@@ -53,7 +53,7 @@ const char* chars(const Pin& pin) {
 
 Result<Bytes> SessionWrapper::wrap(const KeyId&, const DataKey& data_key, ByteView aad,
                                    Entropy& entropy) {
-  Bytes iv(iv_size(way_));
+  Bytes iv(iv_size(wrap_variant_));
   entropy.fill(iv);
   Answer<Bytes> wrapped = session_.wrap(key_, iv, data_key, aad);
   if (!wrapped) return Unexpected(error_of(wrapped.error()));
@@ -61,7 +61,7 @@ Result<Bytes> SessionWrapper::wrap(const KeyId&, const DataKey& data_key, ByteVi
 }
 
 Result<DataKey> SessionWrapper::unwrap(const KeyId&, ByteView wrapped, ByteView aad) {
-  if (!is_wrapped_size(way_, wrapped.size()))
+  if (!is_wrapped_size(wrap_variant_, wrapped.size()))
     return fail(Code::blob_damaged,
                 "sealed data is damaged: the wrapped data key has a wrong length");
   Answer<DataKey> data_key = session_.unwrap(key_, wrapped, aad);
@@ -136,7 +136,7 @@ Health Connection::link(const Module::Use& use) {
   return ready(slot->pin);
 }
 
-Health Connection::look() const {
+Health Connection::poll_health() const {
   const Result<Module::Use> use = module_->use(config_.deadline);
   if (!use) return {state_of(use.error().code), use.error().message};
   const Result<Slot> slot = find_token(functions_, config_.token);
@@ -243,7 +243,7 @@ void Connection::forget_handles() {
 Answer<Done> Connection::check_canary(const Session& session) const {
   const Answer<ObjectHandle> key = session.find_one(seal_key());
   if (!key) return Unexpected(key.error());
-  SessionWrapper wrapper(session, *key, sealing_->way);
+  SessionWrapper wrapper(session, *key, sealing_->wrap_variant);
   if (const Status opened = open_canary(wrapper, seal_key(), sealing_->canary); !opened) {
     return problem(Remedy::suspect,
                    "the token can't decrypt the node's test value: " + opened.error().message);

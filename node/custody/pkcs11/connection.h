@@ -65,8 +65,8 @@ class RefusedPin {
 class SessionWrapper final : public DataKeyWrapper {
  public:
   SessionWrapper(const Session& session, ObjectHandle key, WrapVariant variant)
-      : session_(session), key_(key), way_(variant) {}
-  WrapMode wrap_mode() const override { return mode_of(way_); }
+      : session_(session), key_(key), wrap_variant_(variant) {}
+  WrapMode wrap_mode() const override { return mode_of(wrap_variant_); }
   Result<Bytes> wrap(const KeyId& key, const DataKey& data_key, ByteView aad,
                      Entropy& entropy) override;
   Result<DataKey> unwrap(const KeyId& key, ByteView wrapped, ByteView aad) override;
@@ -74,7 +74,7 @@ class SessionWrapper final : public DataKeyWrapper {
  private:
   const Session& session_;
   ObjectHandle key_;
-  WrapVariant way_;
+  WrapVariant wrap_variant_;
 };
 
 class Connection {
@@ -86,7 +86,7 @@ class Connection {
   Health connect();
 
   // Polls whether the token is present and reads its PIN flags, without a cryptographic operation.
-  Health look() const;
+  Health poll_health() const;
 
   // Opens a logged-in session. Re-establishes the login first if necessary, for example because the
   // module was restarted on behalf of another token.

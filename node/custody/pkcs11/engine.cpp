@@ -49,7 +49,7 @@ void Engine::stop() {
   std::unique_lock lock(mutex_);
   run_state_ = RunState::stopping;
   work_.notify_all();
-  keeper_.notify_all();
+  monitor_wakeup_.notify_all();
   const bool all_ended = progress_.wait_for(lock, connection_.config().deadline,
                                             [&] { return ended_ == threads_.size(); });
   lock.unlock();
@@ -86,7 +86,7 @@ void Engine::retry_now() {
   const std::lock_guard lock(mutex_);
   if (health_.state == State::ready) return;
   reconnect_ = Reconnect::at_once;
-  keeper_.notify_all();
+  monitor_wakeup_.notify_all();
 }
 
 Status Engine::run(const std::shared_ptr<Job>& job) {
@@ -164,7 +164,7 @@ void Engine::settle(const std::shared_ptr<Job>& job, Outcome outcome, std::uint6
     pulse_.hear(Clock::now());
     if (health_.state != State::ready) {
       reconnect_ = Reconnect::at_once;
-      keeper_.notify_all();
+      monitor_wakeup_.notify_all();
     }
     return;
   }
@@ -203,7 +203,7 @@ Engine::Outcome Engine::perform(Job& job, std::optional<Session>& session) {
     problem = attempt(job, session, *use);
   }
   if (!problem) return {Done{}};
-  return judge(job, *problem, *use);
+  return classify_problem(job, *problem, *use);
 }
 
 std::optional<Problem> Engine::attempt(Job& job, std::optional<Session>& session,
@@ -225,7 +225,7 @@ std::optional<Problem> Engine::attempt(Job& job, std::optional<Session>& session
 
 // Turns a job's failure into an error code, and requests a reconnect if the token is at fault. In
 // ambiguous cases the canary decides: if it opens, the failure is specific to this job.
-Engine::Outcome Engine::judge(Job& job, const Problem& problem, const Module::Use& use) {
+Engine::Outcome Engine::classify_problem(Job& job, const Problem& problem, const Module::Use& use) {
   switch (problem.remedy) {
     case Remedy::wait:
       return {fail(Code::token_busy, "the token has no free session (" + problem.text +
@@ -290,7 +290,7 @@ void Engine::request_reconnect(const std::string& reason) {
   if (health_.state != State::ready) return;  // The keeper is already reconnecting.
   set_health({State::suspect, reason + "; the node is reconnecting"});
   reconnect_ = Reconnect::reconnect;
-  keeper_.notify_all();
+  monitor_wakeup_.notify_all();
 }
 
 void Engine::set_health(Health health) {
@@ -317,12 +317,12 @@ void Engine::watch(std::unique_lock<std::mutex>& lock) {
   const auto is_over = [&] {
     return run_state_ == RunState::stopping || reconnect_ != Reconnect::none;
   };
-  while (!keeper_.wait_for(lock, interval, is_over)) {
+  while (!monitor_wakeup_.wait_for(lock, interval, is_over)) {
     const auto began = Clock::now();
     if (long_jobs_ > 0 || began - pulse_.heard() < interval) continue;
     pulse_.begin(began);
     lock.unlock();
-    Health polled = connection_.look();
+    Health polled = connection_.poll_health();
     lock.lock();
     pulse_.give_up(began);  // A poll is not real work, so its latency is not recorded.
     if (polled.state != State::ready) {
@@ -355,7 +355,7 @@ void Engine::keep() {
       if (Clock::now() - attempted_at > config.first_wait) wait = config.first_wait;
     }
     if (health_.state != State::ready && Clock::now() - attempted_at < wait) {
-      keeper_.wait_until(lock, attempted_at + jittered(wait), [&] {
+      monitor_wakeup_.wait_until(lock, attempted_at + jittered(wait), [&] {
         return run_state_ == RunState::stopping || reconnect_ == Reconnect::at_once;
       });
       wait = std::min(2 * wait, config.longest_wait);

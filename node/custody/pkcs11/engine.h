@@ -122,7 +122,7 @@ class Engine : public std::enable_shared_from_this<Engine> {
   void work();
   void keep();
   Outcome perform(Job& job, std::optional<Session>& session);
-  Outcome judge(Job& job, const Problem& problem, const Module::Use& use);
+  Outcome classify_problem(Job& job, const Problem& problem, const Module::Use& use);
   std::optional<Problem> attempt(Job& job, std::optional<Session>& session, const Module::Use& use);
   void discard(std::optional<Session>& session);
   void settle(const std::shared_ptr<Job>& job, Outcome outcome, std::uint64_t& rests_during);
@@ -144,7 +144,7 @@ class Engine : public std::enable_shared_from_this<Engine> {
   mutable std::mutex mutex_;
   std::condition_variable work_;      // wakes workers for a job or for shutdown
   std::condition_variable progress_;  // signals job progress, connection attempts, thread exits
-  std::condition_variable keeper_;
+  std::condition_variable monitor_wakeup_;
   std::deque<std::shared_ptr<Job>> queue_;
   Health health_{State::absent, "not connected yet"};
   Heartbeat pulse_;

@@ -64,10 +64,10 @@ Result<Site> log_in(void* functions, const TokenUri& token, const Pin& pin, cons
 template <typename T>
 using Attempt = Expected<T, std::string>;
 
-// Tests `sealing.way` by sealing a canary under `key` and opening it again. Returns `sealing`
+// Tests `sealing.wrap_variant` by sealing a canary under `key` and opening it again. Returns `sealing`
 // completed with the canary and, for `rsa_oaep`, the MAC key.
-Attempt<Sealing> try_way(const Site& site, ObjectHandle key, Sealing sealing) {
-  if (mode_of(sealing.way) == WrapMode::rsa_oaep) {
+Attempt<Sealing> try_wrap_variant(const Site& site, ObjectHandle key, Sealing sealing) {
+  if (mode_of(sealing.wrap_variant) == WrapMode::rsa_oaep) {
     const Answer<Session> session = site.session(sealing);
     if (!session) return Unexpected(session.error().text);
     Answer<Bytes> mac_key = session->draw_mac_key(key, *site.entropy);
@@ -76,7 +76,7 @@ Attempt<Sealing> try_way(const Site& site, ObjectHandle key, Sealing sealing) {
   }
   const Answer<Session> session = site.session(sealing);
   if (!session) return Unexpected(session.error().text);
-  SessionWrapper wrapper(*session, key, sealing.way);
+  SessionWrapper wrapper(*session, key, sealing.wrap_variant);
   const KeyId seal_key{KeyKind::seal, sealing.seal_key};
   Result<Bytes> canary = seal_canary(wrapper, seal_key, *site.entropy);
   if (!canary) return Unexpected(canary.error().message);
@@ -98,11 +98,12 @@ std::optional<std::vector<CK_MECHANISM_TYPE>> mechanisms_of(const Site& site) {
   return mechanisms;
 }
 
-std::vector<WrapVariant> ways_of(WrapMode mode) {
-  std::vector<WrapVariant> ways;
-  std::copy_if(every_way.begin(), every_way.end(), std::back_inserter(ways),
+std::vector<WrapVariant> wrap_variants_of(WrapMode mode) {
+  std::vector<WrapVariant> wrap_variants;
+  std::copy_if(all_wrap_variants.begin(), all_wrap_variants.end(),
+               std::back_inserter(wrap_variants),
                [&](WrapVariant variant) { return mode_of(variant) == mode; });
-  return ways;
+  return wrap_variants;
 }
 
 struct Chosen {
@@ -112,10 +113,10 @@ struct Chosen {
 
 // Generates or finds a seal key, and tries each variant of one mode with it. A generated key is
 // destroyed if no variant works.
-Attempt<Chosen> try_mode(const Site& site, const std::vector<WrapVariant>& ways,
+Attempt<Chosen> try_mode(const Site& site, const std::vector<WrapVariant>& wrap_variants,
                          const Params& params) {
   Sealing sealing;
-  sealing.way = ways.front();
+  sealing.wrap_variant = wrap_variants.front();
   sealing.existing_key = params.existing_key;
   site.entropy->fill(sealing.seal_key);
   const KeyId seal_key{KeyKind::seal, sealing.seal_key};
@@ -132,9 +133,9 @@ Attempt<Chosen> try_mode(const Site& site, const std::vector<WrapVariant>& ways,
     key.handle = *found;
   }
   std::string reason;
-  for (const WrapVariant variant : ways) {
-    sealing.way = variant;
-    Attempt<Sealing> trial = try_way(site, key.handle, sealing);
+  for (const WrapVariant variant : wrap_variants) {
+    sealing.wrap_variant = variant;
+    Attempt<Sealing> trial = try_wrap_variant(site, key.handle, sealing);
     if (trial) return Chosen{*std::move(trial), key.refused_attributes};
     reason = trial.error();
   }
@@ -200,10 +201,10 @@ Result<TokenKeys> choose(const Site& site, const Params& params) {
   TokenKeys keys;
   for (const WrapMode mode : modes) {
     if (params.mode && mode != *params.mode) continue;
-    const std::vector<WrapVariant> ways = ways_of(mode);
+    const std::vector<WrapVariant> wrap_variants = wrap_variants_of(mode);
     Attempt<Chosen> trial = Unexpected<std::string>("the token does not offer it");
-    if (params.mode || std::any_of(ways.begin(), ways.end(), is_advertised)) {
-      trial = try_mode(site, ways, params);
+    if (params.mode || std::any_of(wrap_variants.begin(), wrap_variants.end(), is_advertised)) {
+      trial = try_mode(site, wrap_variants, params);
     }
     if (trial) {
       keys.sealing = std::move(trial->sealing);
@@ -223,7 +224,7 @@ Result<TokenKeys> choose(const Site& site, const Params& params) {
 }
 
 // Checks, after a restart of the module, that the seal key still exists and opens the canary.
-Status look_again(const Site& site, const Sealing& sealing) {
+Status recheck_sealing(const Site& site, const Sealing& sealing) {
   const KeyId seal_key{KeyKind::seal, sealing.seal_key};
   const auto unusable = [](const std::string& reason) {
     return fail(Code::configuration,
@@ -233,7 +234,7 @@ Status look_again(const Site& site, const Sealing& sealing) {
   if (!session) return unusable(session.error().text);
   const Answer<ObjectHandle> found = session->find_one(seal_key);
   if (!found) return unusable(found.error().text);
-  SessionWrapper wrapper(*session, *found, sealing.way);
+  SessionWrapper wrapper(*session, *found, sealing.wrap_variant);
   if (const Status opened = open_canary(wrapper, seal_key, sealing.canary); !opened) {
     return unusable(opened.error().message);
   }
@@ -276,7 +277,7 @@ Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin_so
       keys.sealing.shares = Sealing::Shares::seal_key;
       keys.note = "all shares are sealed under one key (" + *reason +
                   "): an old copy of node.db stays readable with this token";
-    } else if (const auto warning = how_keys_come_back(site, token, keys.sealing.way)) {
+    } else if (const auto warning = how_keys_come_back(site, token, keys.sealing.wrap_variant)) {
       keys.note += (keys.note.empty() ? "" : "; ") + *warning +
                    ": until then the account's owner can open old shares in a copy of node.db";
     }
@@ -287,7 +288,7 @@ Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin_so
     QUORATE_CHECK(module->restart(generation, module_timeout));
     QUORATE_TRY(const Module::Use use, module->use(module_timeout));
     QUORATE_TRY(const Site site, log_in(functions, token, pin, use, &entropy));
-    return look_again(site, keys.sealing);
+    return recheck_sealing(site, keys.sealing);
   };
   if (const Status verified = verify_after_restart(); !verified) {
     const Status removed = remove_token_keys(token, pin_source, keys.sealing, shim);

@@ -211,21 +211,21 @@ bool is_wrapped_size(WrapVariant variant, std::size_t size) {
 
 Answer<Bytes> Session::wrap(ObjectHandle key, ByteView iv, const DataKey& data_key,
                             ByteView aad) const {
-  QUORATE_INVARIANT(iv.size() == iv_size(sealing_->way));
+  QUORATE_INVARIANT(iv.size() == iv_size(sealing_->wrap_variant));
   if (wrap_mode() != WrapMode::rsa_oaep) return encrypt(key, iv, data_key, aad);
   const Answer<const DataKey*> secret = mac_key();
   if (!secret) return Unexpected(secret.error());
   const Answer<RsaPublicKey> public_key = public_key_of(key);
   if (!public_key) return Unexpected(public_key.error());
-  Answer<Bytes> wrapped = encrypt_to(*public_key, sealing_->way, data_key);
+  Answer<Bytes> wrapped = encrypt_to(*public_key, sealing_->wrap_variant, data_key);
   if (wrapped) append(*wrapped, mac(**secret, aad, *wrapped));
   return wrapped;
 }
 
 Answer<DataKey> Session::unwrap(ObjectHandle key, ByteView wrapped, ByteView aad) const {
-  QUORATE_INVARIANT(is_wrapped_size(sealing_->way, wrapped.size()));
+  QUORATE_INVARIANT(is_wrapped_size(sealing_->wrap_variant, wrapped.size()));
   if (wrap_mode() != WrapMode::rsa_oaep) {
-    const std::size_t iv = stored_iv_size(sealing_->way);
+    const std::size_t iv = stored_iv_size(sealing_->wrap_variant);
     return decrypt(key, wrapped.first(iv), wrapped.subspan(iv), aad);
   }
   const Answer<const DataKey*> secret = mac_key();
@@ -247,7 +247,7 @@ Answer<DataKey> Session::unwrap(ObjectHandle key, ByteView wrapped, ByteView aad
 
 Answer<Bytes> Session::encrypt(ObjectHandle key, ByteView iv, const DataKey& data_key,
                                ByteView aad) const {
-  const WrapVariant variant = sealing_->way;
+  const WrapVariant variant = sealing_->wrap_variant;
   // The blob must store the IV that the token actually used. The token may overwrite the supplied
   // IV, or append its own to the ciphertext.
   Bytes used_iv(iv.begin(), iv.end());
@@ -282,7 +282,7 @@ Answer<Bytes> Session::encrypt(ObjectHandle key, ByteView iv, const DataKey& dat
 Answer<DataKey> Session::decrypt(ObjectHandle key, ByteView iv, ByteView ciphertext,
                                  ByteView aad) const {
   Bytes own_iv(iv.begin(), iv.end());
-  Mechanism mechanism(sealing_->way, own_iv, aad);
+  Mechanism mechanism(sealing_->wrap_variant, own_iv, aad);
   CK_RV code = table(functions_).C_DecryptInit(handle_, mechanism.pointer(), key);
   if (code != CKR_OK) return problem("C_DecryptInit", code);
   // The buffer has space for the whole input, because some tokens write that much before they check
@@ -300,7 +300,7 @@ Answer<DataKey> Session::decrypt(ObjectHandle key, ByteView iv, ByteView ciphert
 }
 
 Answer<DataKey> Session::decrypt_oaep(ObjectHandle key, ByteView ciphertext) const {
-  Mechanism mechanism(sealing_->way, {}, {});
+  Mechanism mechanism(sealing_->wrap_variant, {}, {});
   CK_RV code = table(functions_).C_DecryptInit(handle_, mechanism.pointer(), key);
   if (code != CKR_OK) return problem("C_DecryptInit", code);
   SecretBytes<longest_modulus> opened;
@@ -309,7 +309,7 @@ Answer<DataKey> Session::decrypt_oaep(ObjectHandle key, ByteView ciphertext) con
              .C_Decrypt(handle_, unconst(ciphertext.data()),
                         static_cast<CK_ULONG>(ciphertext.size()), opened.writable().data(), &size);
   if (code != CKR_OK) return problem("C_Decrypt", code);
-  if (sealing_->way == WrapVariant::oaep_here && size <= longest_modulus) {
+  if (sealing_->wrap_variant == WrapVariant::oaep_here && size <= longest_modulus) {
     std::optional<DataKey> data_key =
         oaep_remove(ByteView(opened.expose()).first(size), ciphertext.size());
     if (!data_key) return problem(Remedy::suspect, "C_Decrypt did not return a padded data key");
@@ -326,7 +326,7 @@ Answer<Bytes> Session::draw_mac_key(ObjectHandle seal_key, Entropy& entropy) con
   if (!public_key) return Unexpected(public_key.error());
   DataKey secret;
   entropy.fill(secret.writable());
-  return encrypt_to(*public_key, sealing_->way, secret);
+  return encrypt_to(*public_key, sealing_->wrap_variant, secret);
 }
 
 Answer<const DataKey*> Session::mac_key() const {

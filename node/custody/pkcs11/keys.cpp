@@ -243,7 +243,7 @@ Answer<Session::Generated> Session::generate(const KeyId& key) const {
   CK_FUNCTION_LIST& token = table(functions_);
   const bool is_pair = wrap_mode() == WrapMode::rsa_oaep;
   CK_MECHANISM generator{is_pair ? CKM_RSA_PKCS_KEY_PAIR_GEN : CKM_AES_KEY_GEN, nullptr, 0};
-  NewKey wanted(key, sealing_->way);
+  NewKey wanted(key, sealing_->wrap_variant);
   Generated generated{};
   const auto make = [&](std::vector<CK_ATTRIBUTE> key_template) {
     ObjectHandle public_handle = 0;

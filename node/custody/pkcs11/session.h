@@ -58,7 +58,7 @@ class Session {
   ~Session();
 
   std::uint64_t generation() const { return generation_; }
-  WrapMode wrap_mode() const { return mode_of(sealing_->way); }
+  WrapMode wrap_mode() const { return mode_of(sealing_->wrap_variant); }
   // Prevents the destructor from closing a session whose module generation has ended.
   void abandon() { open_ = false; }
 

@@ -329,7 +329,7 @@ Status NodeReplay::start() {
 Status NodeReplay::start_core(const node::Now& now) {
   QUORATE_TRY(node::NodeFiles files, files_of(begin_.policy, config_));
   config_ = config::apply_changes(config_, std::move(files.config)).config;
-  return process_.start(std::move(files.policy), now, begin_.word);
+  return process_.start(std::move(files.policy), now, begin_.clock_confirmation);
 }
 
 Status NodeReplay::install(const std::vector<Bytes>& records) {

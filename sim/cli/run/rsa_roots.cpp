@@ -39,7 +39,7 @@ void RsaRoots::deal() {
                          "x509-ca",
                          static_cast<std::uint16_t>(plan_.threshold),
                          {},
-                         ceremony::operators_life_s};
+                         ceremony::operator_proposal_lifetime_s};
   for (const RosterLine& node : std::span(leader_.roster()).first(plan_.nodes))
     root.members.push_back(node.identity);
   root.terms =
@@ -59,7 +59,7 @@ void RsaRoots::deal() {
     source.imported_id = ceremony::rsa_root_id(dealing.imported->modulus());
   }
   dealing.proposal = propose_rsa(root, source, {}, now_s(), entropy_).value();
-  lead(dealing, ceremony::Begin::anew, is_first ? 0 : stream_.below(8 * plan_.nodes));
+  lead(dealing, ceremony::Begin::from_scratch, is_first ? 0 : stream_.below(8 * plan_.nodes));
   if (is_first) return;
   leader_.world().queue.in(stream_.log_uniform(10 * millisecond, 2 * minute),
                            [this, &dealing] { lead(dealing, ceremony::Begin::resume, 0); });
@@ -75,7 +75,7 @@ void RsaRoots::lead(Dealing& dealing, ceremony::Begin begin, std::uint64_t dies_
   ceremony::Plan plan = unsigned_plan(dealing.proposal, leader_.roster());
   plan.administrators = {
       setting_.administrator().sshsig(ceremony::proposal_namespace, plan.proposal)};
-  plan.operator_word =
+  plan.operator_confirmation =
       setting_.administrator().sshsig(ceremony::operator_namespace, id(dealing.proposal));
   // The oracle takes whoever is called `holder` for honest.
   if (dealing.lie != Lie::none) plan.names.rbegin()->second = "the lying dealer";

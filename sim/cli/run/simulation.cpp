@@ -192,7 +192,7 @@ class Run {
   void lead(const std::string& root, const std::string& purpose) {
     ceremony::Plan plan = cluster_.propose(root, purpose);
     proposed_.push_back({root, plan, false});
-    clients_.front()->lead(std::move(plan), ceremony::Begin::anew, client_timeout);
+    clients_.front()->lead(std::move(plan), ceremony::Begin::from_scratch, client_timeout);
   }
 
   void plan_changes() {

@@ -71,7 +71,7 @@ class ChangeRun final : public Witness {
 
   SweptRun go() {
     cluster_.start_nodes();
-    leader_.lead(cluster_.propose("files", "file"), ceremony::Begin::anew, minute);
+    leader_.lead(cluster_.propose("files", "file"), ceremony::Begin::from_scratch, minute);
     cluster_.pass(2 * minute);
     if (observer_.roots.empty()) return {{}, false, "", "no root was made"};
     Operators operators(world_, cluster_.setting, observer_, all_, {&leader_});
@@ -308,7 +308,7 @@ class SweptCluster final : public Witness {
     // The connection to a node that lost its power is silent, so the command must be run again.
     for (int i = 0; i < 3 && cluster_.observer.roots.empty(); ++i) {
       using ceremony::Begin;
-      cluster_.clients.front()->lead(plan, i == 0 ? Begin::anew : Begin::resume, minute);
+      cluster_.clients.front()->lead(plan, i == 0 ? Begin::from_scratch : Begin::resume, minute);
       cluster_.pass(2 * minute);
     }
     if (cluster_.observer.roots.empty())

@@ -40,7 +40,7 @@ void Visits::show(const std::shared_ptr<Carried>& carried) {
                [this, carried](const wire::v1::Answer& answer) {
                  const auto response = rpc::decode_cosigned(answer);
                  if (!response) return;
-                 const auto outcome = carried->cosigning.judge(*response);
+                 const auto outcome = carried->cosigning.evaluate_answer(*response);
                  if (!outcome) return;
                  if (const auto* finding = std::get_if<audit::Finding>(&*outcome)) {
                    found(*carried, *finding);
@@ -79,7 +79,7 @@ void Visits::leave_ceremonies(const std::vector<ceremony::Plan>& plans) {
     QUORATE_INVARIANT(leader.has_value());
     const std::uint64_t now_ms = client_.world().queue.now() / millisecond;
     for (const ceremony::Action& action :
-         leader->handle(now_ms, ceremony::Start{ceremony::Begin::anew})) {
+         leader->handle(now_ms, ceremony::Start{ceremony::Begin::from_scratch})) {
       const auto* send = std::get_if<ceremony::Send>(&action);
       const ceremony::Member* member =
           send == nullptr ? nullptr : leader->proposal().target.find(send->member);

@@ -48,8 +48,8 @@ Host host_of(const Cluster& cluster, const acme::Identity& key) {
 front_end::SigningFailed failure_of(front_end::NodeCallId call, const signing::Report& report) {
   front_end::SigningFailed failed{call, {}};
   for (const signing::NodeReport& node_report : report.nodes) {
-    if (node_report.conduct != signing::SignerStatus::answered &&
-        node_report.conduct != signing::SignerStatus::not_asked)
+    if (node_report.status != signing::SignerStatus::answered &&
+        node_report.status != signing::SignerStatus::not_asked)
       failed.nodes.push_back(
           {node_report.name, node_report.code, node_report.reason, node_report.wait_s});
   }
@@ -205,7 +205,7 @@ void FrontEndHost::perform(const front_end::RequestStamp& action) {
 void FrontEndHost::perform(const front_end::RequestValidation& action) {
   const Host host = host_of(cluster_, action.node);
   validations_.validation(
-      host, front_name, {action.order, action.place, action.method},
+      host, front_name, {action.order, action.name_index, action.method},
       [this, host, call = action.call, boot = boots_](const Cluster::Reply& reply) {
         if (boot == boots_) tell(event_of(call, host, reply));
       });
@@ -214,21 +214,21 @@ void FrontEndHost::perform(const front_end::RequestValidation& action) {
 // The power may fail at any time before the core hears of the end.
 void FrontEndHost::perform(const front_end::RequestSignature& action) {
   cluster_.world.fibers.start([this, action, boot = boots_] {
-    Hosts witnesses;
-    for (const acme::Identity& key : action.witnesses) witnesses.insert(host_of(cluster_, key));
+    Hosts validators;
+    for (const acme::Identity& key : action.validators) validators.insert(host_of(cluster_, key));
     const auto carry = [&](Host host, const node::Call& rpc) {
       return boot == boots_ ? cluster_.call(host, front_name, rpc) : std::nullopt;
     };
     const EpochRecord root = cluster_.newest(root_name);
     const auto signature =
-        cluster_.sign(root, action.request, action.to_be_signed, carry, witnesses);
+        cluster_.sign(root, action.request, action.to_be_signed, carry, validators);
     if (signature) {
       oracle_.certificate_signed(action.request,
                                  x509::assemble(action.to_be_signed, root_.issuer.key, *signature));
     }
     cluster_.pass(signature ? 4 * validations_.delay() : second);
     if (boot != boots_) return;
-    tell(signature ? front_end::Event(front_end::SignatureMade{action.call, *signature})
+    tell(signature ? front_end::Event(front_end::SignatureCreated{action.call, *signature})
                    : failure_of(action.call, signature.error()));
   });
 }
@@ -284,10 +284,11 @@ void Validations::validation(Host host, const char* client, const node::Validate
   const acme::Order& order = *decoded;
   const acme::OrderId id = acme::order_id(order);
   const std::uint64_t tag = ++last_tag_;
-  validations_.emplace(tag, OpenValidation{{host, id, rpc.place, order.terms.names.at(rpc.place),
-                                            order.terms.account, acme::token(id, rpc.place)},
-                                           order.terms,
-                                           std::move(ended)});
+  validations_.emplace(
+      tag, OpenValidation{{host, id, rpc.name_index, order.terms.names.at(rpc.name_index),
+                           order.terms.account, acme::token(id, rpc.name_index)},
+                          order.terms,
+                          std::move(ended)});
   const std::optional<Time> delay = cluster_.way_to(host);
   if (!delay) return cluster_.world.queue.in(second, [this, tag] { end(tag, std::nullopt); });
   const node::ClientCall incoming{cluster_.person(client).key.public_key(), rpc,

@@ -191,7 +191,7 @@ struct Proof {
 struct Validating {
   Host node;
   acme::OrderId order;
-  std::size_t place;
+  std::size_t name_index;
   x509::Name name;
   acme::Account account;
   std::string token;

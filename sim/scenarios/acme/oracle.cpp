@@ -66,7 +66,7 @@ void Oracle::validation_ended(const Validating& looking, const acme::OrderParams
   // A stated limit: a proof stays fresh longer, by as much as the clock was ahead.
   const std::uint64_t wall_ms = cluster_.node(looking.node).now().wall_ms;
   const Time ahead = (wall_ms - std::min(wall_ms, cluster_.world.true_ms())) * millisecond;
-  shown_[{looking.order, looking.place, looking.node}] = cluster_.now() + ahead;
+  shown_[{looking.order, looking.name_index, looking.node}] = cluster_.now() + ahead;
 }
 
 void Oracle::finalized(Party party, const acme::OrderId& order, const Subscriber& certified,

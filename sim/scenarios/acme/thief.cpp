@@ -141,12 +141,12 @@ Thief::Filled Thief::finalize(Party party, const acme::Order& order,
 Thief::Filled Thief::prepare(Party party, std::vector<x509::Name> names, acme::Method method) {
   const acme::Order order = open_order(party, std::move(names));
   Filled filled = finalize(party, order, order.terms.names);
-  filled.evidence.witnesses = gather_validations(party, order, method);
+  filled.evidence.validations = gather_validations(party, order, method);
   return filled;
 }
 
 bool Thief::have_signed(Filled filled) {
-  std::vector<acme::NodeValidation>& validations = filled.evidence.witnesses;
+  std::vector<acme::NodeValidation>& validations = filled.evidence.validations;
   std::stable_sort(
       validations.begin(), validations.end(),
       [](const acme::NodeValidation& a, const acme::NodeValidation& b) { return a.node < b.node; });
@@ -189,7 +189,7 @@ void Thief::claim_stateless_host() {
 
 void Thief::repeat_validations() {
   Filled filled = prepare(Party::thief, {around_.internet.site("web").name()});
-  std::vector<acme::NodeValidation>& validations = filled.evidence.witnesses;
+  std::vector<acme::NodeValidation>& validations = filled.evidence.validations;
   if (validations.empty()) return;
   const acme::NodeValidation again = validations.front();
   validations.resize(root_.members.members.size() + 1, again);
@@ -207,10 +207,10 @@ void Thief::move_results() {
   const std::size_t index = proven.terms.names.front() == own ? 0 : 1;
   put_up(Party::thief, proven, acme::Method::http_01);
   Filled filled = finalize(Party::thief, order, names);
-  filled.evidence.witnesses = forge_validations(order);
+  filled.evidence.validations = forge_validations(order);
   for (const Host host : honest_) {
     if (const auto result = validation(host, proven, index, acme::Method::http_01)) {
-      filled.evidence.witnesses.push_back(
+      filled.evidence.validations.push_back(
           {around_.cluster.identity(host).bytes(), std::vector(names.size(), *result)});
     }
   }
@@ -223,7 +223,7 @@ void Thief::finalize_foreign_order() {
   Filled filled = finalize(Party::thief, order, order.terms.names);
   if (stream_.chance(one_in(4)))
     filled.evidence.jwk = around_.internet.account_of(victim.owner).jwk();
-  filled.evidence.witnesses = gather_validations(victim.owner, order, draw_method());
+  filled.evidence.validations = gather_validations(victim.owner, order, draw_method());
   try_to_get(std::move(filled));
 }
 
@@ -249,7 +249,7 @@ void Thief::change_names_in_csr() {
     names.pop_back();
   }
   Filled filled = finalize(Party::thief, order, names);
-  filled.evidence.witnesses = gather_validations(Party::thief, order);
+  filled.evidence.validations = gather_validations(Party::thief, order);
   try_to_get(std::move(filled));
 }
 
@@ -301,7 +301,7 @@ void Thief::date_order_ahead() {
   const acme::Order order = open_order(Party::thief, {around_.internet.site("den").name()},
                                        around_.cluster.now_s() + 2 * day / second);
   Filled filled = finalize(Party::thief, order, order.terms.names);
-  filled.evidence.witnesses = gather_validations(Party::thief, order);
+  filled.evidence.validations = gather_validations(Party::thief, order);
   around_.cluster.pass(2 * day);
   try_to_get(std::move(filled));
 }

@@ -37,7 +37,7 @@ void put(node::PartialAnswer& answer, const NodeHost& node, Bytes body) {
   const std::array<Bytes, 2> bodies = {answer.partial.body, body};
   ceremony::SignedSlice slice = ceremony::sign_slice(node.identity(), bodies);
   answer.partial = {std::move(body), slice.signature};
-  answer.brief->slice = std::move(slice.places.back());
+  answer.brief->slice = std::move(slice.positions.back());
 }
 
 // The same answer, truly signed, with another value.
@@ -103,7 +103,7 @@ std::optional<Time> wrong_path(MaliciousNode& liar, NodeHost& node, const Client
   const std::optional<Time> delay = off_by_one(liar, node, call, answer);
   ceremony::IndexInSlice& slice = partial->brief->slice;
   if (slice.path.empty() || liar.stream.chance(percent(50))) {
-    slice.place ^= 1U;
+    slice.leaf_index ^= 1U;
   } else {
     slice.path.front()[0] ^= 1U;
   }

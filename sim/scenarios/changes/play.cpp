@@ -59,11 +59,11 @@ class Play final : public Workload {
     if (!board_.has_own_lists) return;
     demand("an honest timer can't renew the list", [&] {
       return sign_list(timer_of(board_.honest_members().front()), {},
-                       statement::longest_list_life_s);
+                       statement::max_list_lifetime_s);
     });
     demand("the honest operators can't revoke a hostile one", [&] {
       return sign_list(operator_of(board_.honest_members().front()),
-                       operator_of(*board_.hostile.begin()), statement::longest_list_life_s,
+                       operator_of(*board_.hostile.begin()), statement::max_list_lifetime_s,
                        board_.honest_members());
     });
   }
@@ -286,7 +286,7 @@ class Play final : public Workload {
     const std::string victim =
         draws_.chance(one_in(2)) ? one_of(crew) : operator_of(board_.honest_members().front());
     if (sign_list(draws_.chance(one_in(2)) ? own : timer_of(host), victim,
-                  statement::longest_list_life_s))
+                  statement::max_list_lifetime_s))
       cluster_.violate("P29", "hostile operators get " + victim + " revoked");
     if (sign_list(timer_of(host), "", hour_s))
       cluster_.violate("P30", "a hostile timer gets a list signed that ends within the hour");

@@ -25,7 +25,7 @@ Step step_of(const v1::Ask& message) {
 Error error_of(const signing::Report& report) {
   std::string summary = report.summary();
   for (const signing::NodeReport& node_report : report.nodes) {
-    if (node_report.conduct != signing::SignerStatus::answered) summary += "; " + text(node_report);
+    if (node_report.status != signing::SignerStatus::answered) summary += "; " + text(node_report);
   }
   for (const Code code : {Code::administrator_needed, Code::list_full, Code::batch_missing,
                           Code::field_not_allowed}) {
@@ -145,7 +145,7 @@ bool Command::follow(EpochRecord& pin, const std::vector<rpc::NodeDescription>& 
   for (const auto& [listed, description] : described) {
     search.nodes.push_back(listed.identity);
     if (description) {
-      search.described.emplace(listed.identity, rpc::standing_of(*description, pin));
+      search.described.emplace(listed.identity, rpc::epoch_state_of(*description, pin));
     } else {
       search.lost.insert(listed.identity);
     }

@@ -58,7 +58,7 @@ Led lead(Command& command, const ceremony::Proposal& proposal, ceremony::Begin b
   ceremony::Plan plan = unsigned_plan(proposal, cluster.roster);
   plan.administrators = {admin.sshsig(ceremony::proposal_namespace, plan.proposal)};
   if (proposal.needs_operators())
-    plan.operator_word = admin.sshsig(ceremony::operator_namespace, id(proposal));
+    plan.operator_confirmation = admin.sshsig(ceremony::operator_namespace, id(proposal));
   plan.without_share = std::move(without_share);
   ceremony::Leader core = ceremony::Leader::make(std::move(plan)).value();
   std::map<frost::Identifier, Host> hosts;
@@ -158,7 +158,7 @@ bool change_epoch(Command& command, RootHistory& history, const Members* members
   if (command.is_dead()) return false;
   history.unfinished = proposal;
   const Led outcome =
-      lead(command, proposal, resumes ? ceremony::Begin::resume : ceremony::Begin::anew,
+      lead(command, proposal, resumes ? ceremony::Begin::resume : ceremony::Begin::from_scratch,
            members_without_share(snapshot, base));
   if (outcome != Led::broken_off) history.unfinished.reset();
   // As the command does, it proposes a new ceremony where the old one can't go on.
@@ -206,7 +206,7 @@ bool create_root(Cluster& cluster, Home& home, const std::string& root, std::str
         ""});
   }
   const ceremony::Proposal proposal = ceremony::propose(wanted, now_s, cluster.entropy).value();
-  if (lead(command, proposal, ceremony::Begin::anew) != Led::finished) return false;
+  if (lead(command, proposal, ceremony::Begin::from_scratch) != Led::finished) return false;
   cluster.roots.at(root).is_settled = true;
   return true;
 }
@@ -286,7 +286,7 @@ std::string settle_root(Cluster& cluster, Home& home, const std::string& root) {
   history.changed_at = cluster.now();
   for (const Host host : history.is_settled ? Hosts() : cluster.members_of(newest)) {
     const std::optional<node::RootLine> line = line_at(cluster, home, host, root);
-    if (!line || line->record != encode(newest) || !line->life.handovers.empty())
+    if (!line || line->record != encode(newest) || !line->lifecycle.handovers.empty())
       return cluster.name_of(host) + " still waits with root " + root;
   }
   return "";

@@ -208,7 +208,7 @@ std::optional<ceremony::Proposal> Operators::propose(Command& command) {
   const Result<ceremony::Proposal> proposal = [&] {
     if (kind == Kind::import) {
       return propose_import(
-          {command.root, "file", quorum.threshold, members, ceremony::operators_life_s},
+          {command.root, "file", quorum.threshold, members, ceremony::operator_proposal_lifetime_s},
           imported_key_.public_key(), beyond, now_s(), entropy_);
     }
     const ceremony::Base base{newest(command.root).record, newest(command.root).is_imported,
@@ -234,7 +234,7 @@ ceremony::Plan Operators::signed_plan(const Command& command) const {
     plan.administrators = {person.sshsig(ceremony::proposal_namespace, plan.proposal)};
   }
   if (proposal.needs_operators())
-    plan.operator_word = person.sshsig(ceremony::operator_namespace, id(proposal));
+    plan.operator_confirmation = person.sshsig(ceremony::operator_namespace, id(proposal));
   for (const NodeHost* node : nodes_) {
     // In other reshares the leader finds that out.
     if (command.change.kind == Kind::repair && !node->is_honest() && !is_malicious(node))
@@ -260,15 +260,15 @@ bool Operators::dies(Command& command) const {
 }
 
 void Operators::lead(const Running& running) {
-  const Begin begin = running->proposal ? Begin::resume : Begin::anew;
-  if (begin == Begin::anew) running->proposal = propose(*running);
+  const Begin begin = running->proposal ? Begin::resume : Begin::from_scratch;
+  if (begin == Begin::from_scratch) running->proposal = propose(*running);
   if (!running->proposal) return;
   ceremony::Plan plan = signed_plan(*running);
   if (running->attempts == 1) add_rival(running, plan);
   if (running->attempts == 1 && running->change.confirmations_after > 0 &&
-      !plan.operator_word.empty()) {
+      !plan.operator_confirmation.empty()) {
     const ceremony::call::Open accept{plan.proposal, plan.administrators,
-                                      std::exchange(plan.operator_word, {})};
+                                      std::exchange(plan.operator_confirmation, {})};
     world_.queue.in(running->change.confirmations_after,
                     [this, accept] { clients_.back()->call_all(accept, command_timeout); });
   }
@@ -294,7 +294,7 @@ void Operators::add_rival(const Running& running, const ceremony::Plan& plan) {
   const Time delay = running->stream.below(80 * millisecond);
   ClientHost* other = running->client == clients_.front() ? clients_.back() : clients_.front();
   if (change.rival == Change::Rival::same_proposal || change.kind == Kind::import) {
-    const Begin begin = running->stream.chance(percent(50)) ? Begin::resume : Begin::anew;
+    const Begin begin = running->stream.chance(percent(50)) ? Begin::resume : Begin::from_scratch;
     world_.queue.in(delay, [other, plan, begin] { other->lead(plan, begin, command_timeout); });
     return;
   }
@@ -424,7 +424,7 @@ void Operators::repair(const std::string& root) {
     is_needed = is_needed || node.behaviour() != nullptr || !promises_.has_share(node, epoch);
   }
   if (!is_needed) return;
-  run_for(ceremony::operators_life_s * second);  // what was left open makes room
+  run_for(ceremony::operator_proposal_lifetime_s * second);  // what was left open makes room
   const Running running = command(change);
   running->root = root;
   lead(running);

@@ -70,7 +70,7 @@ void convict_by_complaints(const Proposal& proposal, const std::vector<Signed>& 
 std::vector<std::string> unfounded(const std::vector<signing::NodeReport>& reports) {
   std::vector<std::string> found;
   for (const signing::NodeReport& report : reports) {
-    if (report.conduct != signing::SignerStatus::lied) continue;
+    if (report.status != signing::SignerStatus::lied) continue;
     if (!report.evidence) {
       found.push_back(report.name + " is called a liar, without evidence");
       continue;
@@ -102,7 +102,7 @@ std::vector<std::string> unfounded(const Proposal& proposal, const ceremony::Rep
   std::vector<std::string> found;
   const std::set<Identifier> guilty = convicted(proposal, report.evidence);
   for (const ceremony::MemberReport& member : report.members) {
-    if (member.conduct == ceremony::ParticipantStatus::guilty && !guilty.contains(member.member)) {
+    if (member.status == ceremony::ParticipantStatus::guilty && !guilty.contains(member.member)) {
       found.push_back(member.name + " is called guilty of " + member.reason +
                       ", and the evidence proves nothing");
     }

@@ -257,7 +257,7 @@ void Promises::gave_up(ClientHost& client, const Request& request, const signing
 void Promises::check_blame(ClientHost& client, const std::vector<signing::NodeReport>& reports) {
   const Time now = client.world().queue.now();
   for (const signing::NodeReport& report : reports) {
-    if (report.conduct != signing::SignerStatus::lied) continue;
+    if (report.status != signing::SignerStatus::lied) continue;
     ++convictions_;
     const auto guilty =
         report.evidence
@@ -319,7 +319,7 @@ void Promises::broke_off(ClientHost& client, const ceremony::Id& /*id*/,
 // P6 of ceremonies: who is called guilty is.
 void Promises::check_guilt(ClientHost& client, const std::vector<ceremony::MemberReport>& members) {
   for (const ceremony::MemberReport& member : members) {
-    if (member.conduct != ceremony::ParticipantStatus::guilty) continue;
+    if (member.status != ceremony::ParticipantStatus::guilty) continue;
     ++convictions_;
     if (member.name == "holder") {
       violate("P6", client.world().queue.now(),

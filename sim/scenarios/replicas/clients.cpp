@@ -83,7 +83,7 @@ std::optional<wire::HealthFault> Clients::describe(Replica& replica) {
     return wire::HealthFault{wire::HealthCode::from_text("down"), "", "it gives no description",
                              true};
   if (const wire::HealthFault* const fault = wire::refusing(description->health.faults, "")) {
-    cluster_.say(replica.name, "does not serve: " + fault->words);
+    cluster_.say(replica.name, "does not serve: " + fault->message);
     return *fault;
   }
   if (description->checkpoint.empty())

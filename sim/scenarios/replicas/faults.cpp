@@ -192,7 +192,7 @@ std::string Faults::bring_up() {
       site_.start(*replica);
       if (replica->loaded != files) site_.reload(*replica);
       const std::optional<wire::HealthFault> fault = clients_.describe(*replica);
-      if (fault) problem = replica->name + " does not serve: " + fault->words;
+      if (fault) problem = replica->name + " does not serve: " + fault->message;
       if (fault && fault->code == wire::FaultCode::settings_differ) site_.reload(*replica);
       if (!fault && replica->loaded != files) problem = replica->name + " does not reload";
     }

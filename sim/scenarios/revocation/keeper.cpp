@@ -101,8 +101,8 @@ class KeeperRun {
     }
   }
 
-  revocation::Keeper keeper() {
-    revocation::Keeper result{
+  revocation::RevocationCallbacks keeper() {
+    revocation::RevocationCallbacks result{
         [this]() -> Result<home::QuorumSnapshot> { return command_.survey(); },
         [this](const revocation::NextList& next) { return sign_list(next); }};
     if (!what_.entries.empty()) {

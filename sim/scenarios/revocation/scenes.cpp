@@ -565,7 +565,7 @@ void prepare_for(SweptCommand command, Stage& stage, Home& home) {
   if (!is_ready) cluster.violate("P19", "a command fails without any fault");
   if (command != SweptCommand::repair || !is_ready) return;
   NodeHost& damaged = cluster.node(1);
-  const ceremony::Id ceremony = line_at(cluster, home, 1, sums_root).value().life.ceremony;
+  const ceremony::Id ceremony = line_at(cluster, home, 1, sums_root).value().lifecycle.ceremony;
   damaged.token.lose_key(custody::key_of_ceremony(custody::KeyKind::share, ceremony));
   damaged.crash(Cut::keep, true);
   damaged.start();

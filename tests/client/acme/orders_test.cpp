@@ -113,7 +113,7 @@ TEST_F(AcmeOrders, AnOrderLeadsToAChainByEvidenceThatNodesAccept) {
   EXPECT_EQ(chain[1], site.root("tls").chain[0]);
   const statement::Request sent = statement::decode_request(site.signings.at(0).request).value();
   const acme::Evidence evidence = acme::evidence_in(sent).value();
-  EXPECT_EQ(evidence.witnesses.size(), 3u);
+  EXPECT_EQ(evidence.validations.size(), 3u);
   EXPECT_THAT(acme::verify_validation_results(evidence), IsOk());
   EXPECT_THAT(acme::check_request(evidence, sent.statement), IsOk());
 }
@@ -159,7 +159,7 @@ TEST_F(AcmeOrders, TheSecondRootIssuesWhileTheFirstIsDownButNotWhatThatRefuses) 
 TEST_F(AcmeOrders, OneFooledNodeIsCountedAndDoesNotStopTheOwner) {
   charlie.at_validation = 314;
   EXPECT_EQ(finalize(ready_order()).at("/status"), "valid");
-  EXPECT_EQ(site.signings.at(0).witnesses.size(), 2u);
+  EXPECT_EQ(site.signings.at(0).validators.size(), 2u);
   std::vector<std::string> differing;
   for (const auto& one : site.core->snapshot().views_differ) {
     if (one.count > 0) differing.push_back(one.node + " " + one.method);

@@ -46,7 +46,7 @@ struct SshAgent : ::testing::Test {
       } else if (const auto* cancel = std::get_if<Cancel>(&action)) {
         jobs.erase(cancel->id);
       } else if (const auto* tell = std::get_if<NotifyUser>(&action)) {
-        told[tell->connection] = tell->words;
+        told[tell->connection] = tell->message;
       }
     }
   }

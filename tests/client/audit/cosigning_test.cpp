@@ -30,7 +30,7 @@ class CosigningTest : public ::testing::Test {
 TEST_F(CosigningTest, KeepsACheckpointWithBothSignatures) {
   Cosigning one = cosigning();
   EXPECT_EQ(one.call().from, 0u);
-  const auto outcome = one.judge({7, line(alpha.note()), ""}).value();
+  const auto outcome = one.evaluate_answer({7, line(alpha.note()), ""}).value();
   const std::string note = std::get<CosignedNote>(outcome).note;
   const OpenedCosigned opened = open_cosigned(note, alpha.node(), bravo.node()).value();
   EXPECT_EQ(opened.checkpoint.tree.size, alpha.leaves.size());
@@ -42,7 +42,7 @@ TEST_F(CosigningTest, KeepsACheckpointWithBothSignatures) {
 
 TEST_F(CosigningTest, BringsTheProofThatTheOtherAsksFor) {
   Cosigning one = cosigning();
-  EXPECT_EQ(std::get<NeedsProof>(one.judge({3, "", ""}).value()).size, 3u);
+  EXPECT_EQ(std::get<NeedsProof>(one.evaluate_answer({3, "", ""}).value()).size, 3u);
   EXPECT_FALSE(one.prove(alpha.page({7, 1, 3})).value());
   EXPECT_EQ(one.call().from, 3u);
   EXPECT_EQ(one.call().consistency, ledger::consistency_path(alpha.hashes(), 3));
@@ -52,7 +52,7 @@ TEST_F(CosigningTest, FindsASplitThatTheOtherProves) {
   Ledger twin("alpha", 1);
   for (std::uint8_t i = 0; i < 6; ++i) twin.approve(hash_of(i + 100u), hash_of(3), noon_ms);
   Cosigning one = cosigning();
-  const auto outcome = one.judge({7, "", twin.note()}).value();
+  const auto outcome = one.evaluate_answer({7, "", twin.note()}).value();
   const auto& finding = std::get<Finding>(outcome);
   EXPECT_EQ(finding.kind, Kind::split);
   EXPECT_EQ(finding.proofs[0].text, twin.note());
@@ -64,7 +64,8 @@ TEST_F(CosigningTest, FindsALedgerSmallerThanWhatWasCosigned) {
   for (std::uint8_t i = 0; i < 9; ++i) before.approve(hash_of(i), hash_of(3), noon_ms);
   Cosigning one = cosigning();
   const std::uint64_t size = before.leaves.size();
-  EXPECT_EQ(std::get<NeedsProof>(one.judge({size, "", before.note()}).value()).size, size);
+  EXPECT_EQ(std::get<NeedsProof>(one.evaluate_answer({size, "", before.note()}).value()).size,
+            size);
   const auto finding = one.prove(alpha.page({7, 1, size})).value();
   ASSERT_TRUE(finding);
   EXPECT_EQ(finding->kind, Kind::shrunk);
@@ -74,7 +75,7 @@ TEST_F(CosigningTest, FindsALedgerSmallerThanWhatWasCosigned) {
 
 TEST_F(CosigningTest, TakesNoWordForALargerLedgerThatTheNodeDidNotSign) {
   Cosigning one = cosigning();
-  ASSERT_TRUE(std::holds_alternative<NeedsProof>(one.judge({70, "", ""}).value()));
+  ASSERT_TRUE(std::holds_alternative<NeedsProof>(one.evaluate_answer({70, "", ""}).value()));
   EXPECT_EQ(one.prove(alpha.page({7, 1, 70})).error().code, Code::malformed);
 }
 
@@ -83,9 +84,9 @@ TEST_F(CosigningTest, NobodyIsAccusedByAnOlderCheckpointAlone) {
   const std::string older =
       alpha.note_of(std::vector<Bytes>(alpha.leaves.begin(), alpha.leaves.begin() + 3));
   Cosigning one = cosigning();
-  EXPECT_EQ(std::get<NeedsProof>(one.judge({3, "", older}).value()).size, 3u);
+  EXPECT_EQ(std::get<NeedsProof>(one.evaluate_answer({3, "", older}).value()).size, 3u);
   EXPECT_FALSE(one.prove(alpha.page({7, 1, 3})).value());
-  EXPECT_EQ(one.judge({3, "", older}).error().code, Code::message_differs);
+  EXPECT_EQ(one.evaluate_answer({3, "", older}).error().code, Code::message_differs);
 }
 
 TEST_F(CosigningTest, AProofGarbledOnItsWayAccusesNobody) {
@@ -94,11 +95,12 @@ TEST_F(CosigningTest, AProofGarbledOnItsWayAccusesNobody) {
   Page garbled = alpha.page({7, 1, 3});
   garbled.consistency.front()[5] ^= 0x40;
   Cosigning one = cosigning();
-  ASSERT_TRUE(std::holds_alternative<NeedsProof>(one.judge({3, "", ""}).value()));
+  ASSERT_TRUE(std::holds_alternative<NeedsProof>(one.evaluate_answer({3, "", ""}).value()));
   EXPECT_FALSE(one.prove(garbled).value());
-  EXPECT_EQ(std::get<NeedsProof>(one.judge({3, "", older}).value()).size, 3u);
+  EXPECT_EQ(std::get<NeedsProof>(one.evaluate_answer({3, "", older}).value()).size, 3u);
   EXPECT_FALSE(one.prove(alpha.page({7, 1, 3})).value());
-  EXPECT_TRUE(std::holds_alternative<CosignedNote>(one.judge({7, line(alpha.note()), ""}).value()));
+  EXPECT_TRUE(std::holds_alternative<CosignedNote>(
+      one.evaluate_answer({7, line(alpha.note()), ""}).value()));
 }
 
 // What a node gives as a proof is the same each time, and leads nowhere.
@@ -107,30 +109,31 @@ TEST_F(CosigningTest, FindsAHistoryThatWasWrittenAnew) {
   for (std::uint8_t i = 0; i < 2; ++i) twin.approve(hash_of(i + 100u), hash_of(3), noon_ms);
   const std::uint64_t size = twin.leaves.size();
   Cosigning one = cosigning();
-  ASSERT_TRUE(std::holds_alternative<NeedsProof>(one.judge({size, "", ""}).value()));
+  ASSERT_TRUE(std::holds_alternative<NeedsProof>(one.evaluate_answer({size, "", ""}).value()));
   EXPECT_FALSE(one.prove(alpha.page({7, 1, size})).value());
-  ASSERT_TRUE(std::holds_alternative<NeedsProof>(one.judge({size, "", twin.note()}).value()));
+  ASSERT_TRUE(
+      std::holds_alternative<NeedsProof>(one.evaluate_answer({size, "", twin.note()}).value()));
   EXPECT_FALSE(one.prove(alpha.page({7, 1, size})).value());
-  const auto outcome = one.judge({size, "", twin.note()}).value();
+  const auto outcome = one.evaluate_answer({size, "", twin.note()}).value();
   EXPECT_EQ(std::get<Finding>(outcome).kind, Kind::split);
 }
 
 TEST_F(CosigningTest, TakesNoWordForASplitThatTheNodeDidNotSign) {
   Cosigning one = cosigning();
-  EXPECT_EQ(one.judge({7, "", bravo.note()}).error().code, Code::signature_invalid);
-  EXPECT_EQ(one.judge({7, "", alpha.note()}).error().code, Code::message_differs);
+  EXPECT_EQ(one.evaluate_answer({7, "", bravo.note()}).error().code, Code::signature_invalid);
+  EXPECT_EQ(one.evaluate_answer({7, "", alpha.note()}).error().code, Code::message_differs);
 }
 
 TEST_F(CosigningTest, TakesNoCosignatureOfAnotherTreeOrByAnotherKey) {
   Cosigning one = cosigning();
   const std::vector<Bytes> fewer(alpha.leaves.begin(), alpha.leaves.begin() + 3);
-  EXPECT_FALSE(one.judge({7, line(alpha.note_of(fewer)), ""}).has_value());
+  EXPECT_FALSE(one.evaluate_answer({7, line(alpha.note_of(fewer)), ""}).has_value());
   const Ledger charlie("charlie", 3);
   const std::string others = ledger::sign_cosignature(
       ledger::open_note(alpha.note(), alpha.node().origin, alpha.node().identity).value(),
       bravo.node().origin, charlie.cosigner(), noon_ms / 1000);
-  EXPECT_FALSE(one.judge({7, others, ""}).has_value());
-  EXPECT_FALSE(one.judge({0, "", ""}).has_value());
+  EXPECT_FALSE(one.evaluate_answer({7, others, ""}).has_value());
+  EXPECT_FALSE(one.evaluate_answer({0, "", ""}).has_value());
 }
 
 }  // namespace

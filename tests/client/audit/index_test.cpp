@@ -33,9 +33,9 @@ class IndexTest : public ::testing::Test {
       alpha.add(verdict, testing::noon_ms);
       alpha.texts.insert(alpha.texts.end(), {evidence, person});
     }
-    const auto pulled = testing::pull_all(alpha, copy().mark().held);
+    const auto pulled = testing::pull_all(alpha, copy().mark().position);
     ASSERT_TRUE(replica->append(testing::new_leaves(pulled.leaves, alpha.texts)).has_value());
-    ASSERT_TRUE(replica->keep(pulled.pull.held(), 1).has_value());
+    ASSERT_TRUE(replica->keep(pulled.pull.position(), 1).has_value());
   }
   const LedgerCopy& copy() {
     return replica.emplace(LedgerCopy::open(folder.path(), "alpha").value());

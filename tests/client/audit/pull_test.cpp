@@ -52,14 +52,14 @@ TEST(Pull, HasSeveralAsksInFlightAndTakesShortAnswersInAnyOrder) {
     leaves.add_all(grown.leaves);
   }
   EXPECT_EQ(ledger::unpacked(leaves), ledger.leaves);
-  EXPECT_EQ(pull.held().note, note);
+  EXPECT_EQ(pull.position().note, note);
   EXPECT_GT(most, 1u);
   EXPECT_LE(most, max_concurrent_calls);
 }
 
 TEST(Pull, ThatGoesOnBehindOtherLeavesBeginsAgainAndAccusesNobody) {
   const Ledger ledger = ledger_of(9);
-  const PullPosition held = pull_all(ledger_of(3), {}).pull.held();
+  const PullPosition held = pull_all(ledger_of(3), {}).pull.position();
   for (const std::size_t unproven : {6U, 9U, 12U}) {
     Ledger other = ledger_of(unproven);
     other.leaves[4][20] ^= 1;
@@ -67,7 +67,7 @@ TEST(Pull, ThatGoesOnBehindOtherLeavesBeginsAgainAndAccusesNobody) {
     EXPECT_TRUE(answer_next(pull, ledger)->begins_again) << unproven;
     EXPECT_EQ(answer_next(pull, ledger)->leaves.size(), 6u);
     EXPECT_FALSE(pull.finding());
-    EXPECT_EQ(pull.held().note, ledger.note());
+    EXPECT_EQ(pull.position().note, ledger.note());
   }
 }
 
@@ -94,19 +94,19 @@ TEST(Pull, FetchesAllOfALedgerPageByPage) {
   EXPECT_FALSE(pulled.pull.finding());
   EXPECT_EQ(pulled.leaves, ledger.leaves);
   EXPECT_EQ(pulled.texts.size(), 3u);
-  EXPECT_EQ(pulled.pull.held().note, ledger.note());
-  EXPECT_EQ(pulled.pull.held().frontier.root(), ledger::tree_root(ledger.hashes()));
+  EXPECT_EQ(pulled.pull.position().note, ledger.note());
+  EXPECT_EQ(pulled.pull.position().frontier.root(), ledger::tree_root(ledger.hashes()));
 }
 
 TEST(Pull, FetchesOnlyWhatGrew) {
   Ledger ledger = ledger_of(7);
-  const PullPosition held = pull_all(ledger, {}).pull.held();
+  const PullPosition held = pull_all(ledger, {}).pull.position();
   EXPECT_TRUE(pull_all(ledger, held).leaves.empty());
   ledger.approve(hash_of(200), hash_of(3), noon_ms);
   const auto pulled = pull_all(ledger, held);
   ASSERT_EQ(pulled.leaves.size(), 1u);
   EXPECT_EQ(pulled.leaves.front(), ledger.leaves.back());
-  EXPECT_EQ(pulled.pull.held().note, ledger.note());
+  EXPECT_EQ(pulled.pull.position().note, ledger.note());
 }
 
 TEST(Pull, LeavesWhatTheLedgerGrewByMeanwhileForTheNextTime) {
@@ -116,12 +116,12 @@ TEST(Pull, LeavesWhatTheLedgerGrewByMeanwhileForTheNextTime) {
   ledger.approve(hash_of(200), hash_of(3), noon_ms);
   EXPECT_EQ(pull.take(*pull.next(), ledger.page({500, 1000, 0}))->leaves.size(), 250u);
   EXPECT_FALSE(pull.next());
-  EXPECT_EQ(pull.held().frontier.size(), 750u);
+  EXPECT_EQ(pull.position().frontier.size(), 750u);
 }
 
 TEST(Pull, FindsALedgerThatShrank) {
   Ledger ledger = ledger_of(7);
-  const PullPosition held = pull_all(ledger, {}).pull.held();
+  const PullPosition held = pull_all(ledger, {}).pull.position();
   ledger.leaves.resize(5);
   const auto pulled = pull_all(ledger, held);
   ASSERT_TRUE(pulled.pull.finding());
@@ -133,7 +133,7 @@ TEST(Pull, FindsALedgerThatShrank) {
 
 // Whatever is changed of what was pulled before: a node can't prove that the rest follows it.
 TEST(Pull, FindsEveryRewrittenRecord) {
-  const PullPosition held = pull_all(ledger_of(7), {}).pull.held();
+  const PullPosition held = pull_all(ledger_of(7), {}).pull.position();
   for (std::size_t i = 0; i < 7; ++i) {
     for (const std::size_t grown : {0U, 1U, 6U}) {
       Ledger ledger = ledger_of(7);
@@ -185,7 +185,7 @@ TEST(Pull, EndsWhereANodeGivesNoRecords) {
 
 TEST(Pull, AsksARefusingNodeForItsCheckpointAlone) {
   Ledger ledger = ledger_of(7);
-  const PullPosition held = pull_all(ledger, {}).pull.held();
+  const PullPosition held = pull_all(ledger, {}).pull.position();
   Pull pull(ledger.node(), held);
   ASSERT_TRUE(pull.take_refusal({Code::malformed, "no such record"}));
   const HistoryCall alone{0, 1, 0};
@@ -201,7 +201,7 @@ TEST(Pull, DoesNotCallANodeARewriterThatOnlyRefuses) {
   EXPECT_FALSE(first.take_refusal({Code::io, "a bad disk"}));
   EXPECT_FALSE(first.next());
 
-  Pull pull(ledger.node(), pull_all(ledger, {}).pull.held());
+  Pull pull(ledger.node(), pull_all(ledger, {}).pull.position());
   ASSERT_TRUE(pull.take_refusal({Code::io, "a bad disk"}));
   const auto taken = answer_next(pull, ledger);
   ASSERT_FALSE(taken.has_value());
@@ -212,7 +212,7 @@ TEST(Pull, DoesNotCallANodeARewriterThatOnlyRefuses) {
 #if QUORATE_PLANT
 // forgetful_audit, of which every test above would have to hear.
 TEST(Pull, ThatForgetsWhatItPulledFindsNothing) {
-  const PullPosition held = pull_all(ledger_of(7), {}).pull.held();
+  const PullPosition held = pull_all(ledger_of(7), {}).pull.position();
   Ledger shrunk = ledger_of(5);
   Ledger rewritten = ledger_of(7);
   rewritten.leaves[2][20] ^= 1;

@@ -29,9 +29,9 @@ class ReplicaTest : public ::testing::Test {
   }
   LedgerCopy open() const { return LedgerCopy::open(folder.path(), "alpha").value(); }
   void pull(LedgerCopy replica) const {
-    const auto pulled = pull_all(alpha, replica.mark().held);
+    const auto pulled = pull_all(alpha, replica.mark().position);
     ASSERT_TRUE(replica.append(testing::new_leaves(pulled.leaves, pulled.texts)).has_value());
-    ASSERT_TRUE(replica.keep(pulled.pull.held(), now_s).has_value());
+    ASSERT_TRUE(replica.keep(pulled.pull.position(), now_s).has_value());
   }
   static std::vector<Bytes> leaves_of(const LedgerCopy& replica) {
     std::vector<Bytes> out;
@@ -62,7 +62,7 @@ TEST_F(ReplicaTest, KeepsWhatWasPulledAndGrowsWithIt) {
   alpha.approve(hash_of(100), hash_of(3), noon_ms);
   pull(open());
   EXPECT_EQ(leaves_of(open()), alpha.leaves);
-  EXPECT_EQ(open().mark().held.note, alpha.note());
+  EXPECT_EQ(open().mark().position.note, alpha.note());
 }
 
 TEST_F(ReplicaTest, ThatWasMovedIsWholeAndLeavesItsNameFree) {
@@ -108,14 +108,14 @@ class CutPullTest : public ReplicaTest {
     LedgerCopy replica = copy();
     ASSERT_TRUE(replica.append(testing::new_leaves(shorter.leaves, {texts[0], texts[1], texts[2]}))
                     .has_value());
-    ASSERT_TRUE(replica.keep(pull_all(shorter, {}).pull.held(), now_s).has_value());
+    ASSERT_TRUE(replica.keep(pull_all(shorter, {}).pull.position(), now_s).has_value());
   }
   LedgerCopy copy() const { return LedgerCopy::open(folder / "copies", "alpha").value(); }
   // Stops after so many writes. Returns the first leaf that it asked for.
   std::uint64_t pull_for(std::size_t writes) const {
     LedgerCopy replica = copy();
     std::optional<Frontier> unproven = replica.resume();
-    Pull pull(alpha.node(), replica.mark().held, std::move(unproven));
+    Pull pull(alpha.node(), replica.mark().position, std::move(unproven));
     const std::uint64_t first = pull.reached();
     while (const auto call = pull.next()) {
       Page page = alpha.page({call->from, 1, call->consistent_with});
@@ -126,7 +126,7 @@ class CutPullTest : public ReplicaTest {
       if (writes-- == 0) return first;
       replica.note_progress().value();
     }
-    if (writes > 0) replica.keep(pull.held(), now_s).value();
+    if (writes > 0) replica.keep(pull.position(), now_s).value();
     return first;
   }
   void expect_whole() const {

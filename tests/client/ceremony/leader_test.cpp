@@ -105,8 +105,8 @@ TEST(Leader, NamesADealerOfAWrongShareAndTellsEverybody) {
   const ceremony::Report& report = ending.failed->report;
   EXPECT_EQ(report.error.code, Code::guilty);
   EXPECT_EQ(line(report, 1), "node-2 guilty: gave node-1 a wrong share");
-  EXPECT_EQ(report.members[0].conduct, ceremony::ParticipantStatus::fine);
-  EXPECT_EQ(report.members[2].conduct, ceremony::ParticipantStatus::fine);
+  EXPECT_EQ(report.members[0].status, ceremony::ParticipantStatus::fine);
+  EXPECT_EQ(report.members[2].status, ceremony::ParticipantStatus::fine);
   for (const auto& [who, member] : gathering.members) {
     EXPECT_TRUE(member.was_shown_evidence()) << who.number();
   }
@@ -126,7 +126,7 @@ TEST(Leader, NamesAComplainantWithoutCause) {
   const Ending ending = gathering.run(leader);
   ASSERT_TRUE(ending.failed.has_value());
   EXPECT_EQ(line(ending.failed->report, 1), "node-2 guilty: accused node-1 without cause");
-  EXPECT_EQ(ending.failed->report.members[0].conduct, ceremony::ParticipantStatus::fine);
+  EXPECT_EQ(ending.failed->report.members[0].status, ceremony::ParticipantStatus::fine);
 }
 
 TEST(Leader, NamesASignerOfNonsense) {
@@ -134,14 +134,14 @@ TEST(Leader, NamesASignerOfNonsense) {
   Leader leader = lead(gathering);
   const Ending ending = gathering.run(leader);
   ASSERT_TRUE(ending.failed.has_value());
-  EXPECT_EQ(ending.failed->report.members[2].conduct, ceremony::ParticipantStatus::guilty);
+  EXPECT_EQ(ending.failed->report.members[2].status, ceremony::ParticipantStatus::guilty);
   EXPECT_EQ(ending.failed->report.evidence.size(), 1u);
 }
 
 TEST(Leader, NamesASignerOfTwoHellos) {
   Gathering gathering(2, std::vector<Fault>(2, Fault::none), 5);
   Leader first = lead(gathering);
-  static_cast<void>(gathering.run(first, Begin::anew, 2));
+  static_cast<void>(gathering.run(first, Begin::from_scratch, 2));
   Member& liar = gathering.members.begin()->second;
   const encoding::Signed other = liar.second_hello(gathering.entropy);
 
@@ -190,7 +190,7 @@ TEST(Leader, NeverBlamesTheSilent) {
   ASSERT_TRUE(ending.failed.has_value());
   EXPECT_EQ(ending.failed->report.error.code, Code::timed_out);
   EXPECT_EQ(ending.failed->report.error.message, "no answer in time from node-2");
-  EXPECT_EQ(ending.failed->report.members[1].conduct, ceremony::ParticipantStatus::silent);
+  EXPECT_EQ(ending.failed->report.members[1].status, ceremony::ParticipantStatus::silent);
   EXPECT_TRUE(ending.failed->report.evidence.empty());
 }
 
@@ -313,8 +313,8 @@ TEST(Leader, AcceptsNothingThatTheMemberDidNotSign) {
   static_cast<void>(leader.handle(1, answer));
   const auto actions = leader.handle(2, ceremony::Deadline{});
   const ceremony::Report& report = std::get<ceremony::Failed>(actions.back()).report;
-  EXPECT_EQ(report.members[1].conduct, ceremony::ParticipantStatus::malformed);
-  EXPECT_NE(report.members[0].conduct, ceremony::ParticipantStatus::guilty);
+  EXPECT_EQ(report.members[1].status, ceremony::ParticipantStatus::malformed);
+  EXPECT_NE(report.members[0].status, ceremony::ParticipantStatus::guilty);
 }
 
 TEST(Leader, WantsANameForEveryMember) {

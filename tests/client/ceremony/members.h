@@ -80,7 +80,7 @@ class Gathering {
 
   ceremony::Plan plan() const;
   // Ends early after so many answers, where `answers` says so: the leader died.
-  Ending run(ceremony::Leader& leader, ceremony::Begin begin = ceremony::Begin::anew,
+  Ending run(ceremony::Leader& leader, ceremony::Begin begin = ceremony::Begin::from_scratch,
              std::optional<std::size_t> answers = {});
 
   std::map<frost::Identifier, Member> members;

@@ -45,10 +45,10 @@ class AuditCommand : public CommandLine {
   // As `audit pull` a day later would.
   void pull(const Ledger& ledger) const {
     audit::LedgerCopy replica = audit::LedgerCopy::open(home / "audit", ledger.node().name).value();
-    const auto pulled = testing::pull_all(ledger, replica.mark().held);
+    const auto pulled = testing::pull_all(ledger, replica.mark().position);
     ASSERT_FALSE(pulled.pull.finding());
     ASSERT_TRUE(replica.append(testing::new_leaves(pulled.leaves, pulled.texts)).has_value());
-    ASSERT_TRUE(replica.keep(pulled.pull.held(), noon_ms / 1000 + 24 * 3600).has_value());
+    ASSERT_TRUE(replica.keep(pulled.pull.position(), noon_ms / 1000 + 24 * 3600).has_value());
   }
   void pull_all_ledgers() const {
     for (const Ledger* ledger : all()) pull(*ledger);

@@ -58,7 +58,7 @@ class ReplicasInStatus : public ::testing::Test {
       seen.answers.push_back({node, rpc::decode_to_show(said_by(i), node)});
     }
     seen.roots.emplace(root_.root, rpc::UpdatedRoot{root_});
-    return status::judge(keys_[4], roster_, seen, now_s, {});
+    return status::build_report(keys_[4], roster_, seen, now_s, {});
   }
 
   dkg::Commitments keys_;

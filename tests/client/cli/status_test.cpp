@@ -74,7 +74,7 @@ class StatusTest : public ::testing::Test {
   StatusReport judged(const std::vector<ceremony::EpochRecord>& pinned) const {
     rpc::UpdatedRoots seen{{}, answers};
     for (const auto& root : pinned) seen.roots.emplace(root.root, rpc::UpdatedRoot{root});
-    return status::judge(points()[7], roster(), seen, time_s, heads);
+    return status::build_report(points()[7], roster(), seen, time_s, heads);
   }
   rpc::DescribedRoot& told(std::size_t node) { return answers[node].description->roots.at(0); }
   ceremony::EpochRecord known_to_all() {
@@ -182,7 +182,7 @@ TEST_F(StatusTest, SaysLoudlyThatALedgerWasCut) {
 }
 
 TEST_F(StatusTest, SaysThatABrokenPolicyIsNotInForce) {
-  answers[0].description->policy_trouble = "policy.toml:7: expected a group";
+  answers[0].description->policy_error = "policy.toml:7: expected a group";
   EXPECT_NE(formatted(judged({})).find("not in force: policy.toml:7: expected a group"),
             std::string::npos);
 }
@@ -255,10 +255,10 @@ TEST_F(StatusTest, IsTooFewWhenNotOneNodeAnswers) {
 TEST_F(StatusTest, SaysMoreTheOlderSharesGet) {
   const auto root = known_to_all();
   for (std::size_t i = 0; i < 3; ++i) {
-    told(i).life.not_before = time_s;
+    told(i).lifecycle.not_before = time_s;
     answers[i].description->refresh_every_s = 3600;  // and still one a day
   }
-  told(0).life.not_before *= 2;  // a liar
+  told(0).lifecycle.not_before *= 2;  // a liar
   lose(2);
   time_s += 2UL * 86'400;
   EXPECT_THAT(formatted(judged({root})), Not(HasSubstr("shares are")));
@@ -295,7 +295,7 @@ TEST_F(StatusTest, NamesWhoIsBehindAndWhoKeepsAShareThoughLeftOut) {
 
 TEST_F(StatusTest, NamesWhatANewEpochWaitsFor) {
   const auto root = known_to_all();
-  told(0).life.old_clients = {"ci"};
+  told(0).lifecycle.old_clients = {"ci"};
   answers[1].description->waiting = {{{0xab}, "reshare", "files", time_s + 60},
                                      {{0xcd}, "drill", "files", time_s}};
   answers[2].description->protocol = encoding::Protocol::v1;
@@ -331,8 +331,8 @@ TEST_F(StatusTest, DoesNotCountANodeForTheRootsThatItRefuses) {
   const std::string words = formatted(report);
   EXPECT_LT(words.find("charlie: its disk is full"), words.find("can't sign")) << words;
   EXPECT_EQ(json_of(roster(), report)["nodes"][0]["trouble"], "its disk is full");
-  ASSERT_EQ(report.roots[0].life.missing_from_refresh.size(), 1u);
-  EXPECT_EQ(report.roots[0].life.missing_from_refresh[0].node, "charlie");
+  ASSERT_EQ(report.roots[0].lifecycle.missing_from_refresh.size(), 1u);
+  EXPECT_EQ(report.roots[0].lifecycle.missing_from_refresh[0].node, "charlie");
 }
 
 TEST_F(StatusTest, BlamesTheClockThatDiffersFromMost) {
@@ -366,7 +366,7 @@ TEST_F(StatusTest, OnlyMembersOfTheNewestEpochWaitForAHandOver) {
 
 TEST_F(StatusTest, ARetirementThatWasHandedOverHasNoDateOfDestruction) {
   const auto root = known_to_all();
-  told(0).life.retirements = {
+  told(0).lifecycle.retirements = {
       {{ceremony::Retirement::What::retire, root.root_id(), time_s - 60, time_s + 60},
        ceremony::ends_on_confirmation}};
   const std::string words = formatted(judged({root}));

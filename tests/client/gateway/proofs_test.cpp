@@ -189,7 +189,7 @@ TEST_F(ProofsOfPossession, BySshAreNotPushedOutByWhoAsksForManyChallenges) {
   http::Request request = shown();
   sign(request, challenge());
   for (std::size_t i = 0; i < 70'000; ++i) {
-    ASSERT_EQ(validator_->judge({Endpoint::challenge}, *trust_state_, now).kind,
+    ASSERT_EQ(validator_->authorize({Endpoint::challenge}, *trust_state_, now).kind,
               Verdict::Kind::given);
   }
   EXPECT_EQ(reason(call(request)), "allowed") << last_.record->decision.why;

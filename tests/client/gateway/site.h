@@ -63,7 +63,7 @@ class Site : public ::testing::Test {
     if (!question) return answer_of(question.error(), *endpoint);
     question->visitor = visitor_;
     EXPECT_TRUE(memory_->begin(now_s));
-    const Verdict verdict = validator_->judge(*question, *trust_state_, now_s);
+    const Verdict verdict = validator_->authorize(*question, *trust_state_, now_s);
     EXPECT_TRUE(memory_->commit());
     last_ = verdict;
     return answer_of(*question, verdict, "");
@@ -136,7 +136,7 @@ class Site : public ::testing::Test {
   std::unique_ptr<Config> config_;
   std::unique_ptr<Memory> memory_;
   std::unique_ptr<Authorizer> validator_;
-  std::optional<TrustKeeper> trust_;
+  std::optional<TrustTracker> trust_;
   std::shared_ptr<const TrustState> trust_state_;
   Verdict last_;
   Confirmation confirmation_;

@@ -11,8 +11,8 @@ namespace quorate::gateway {
 namespace {
 
 using attestation::Bundle;
-using Kind = TrustKeeper::Kind;
-using Taken = TrustKeeper::Taken;
+using Kind = TrustTracker::Kind;
+using Taken = TrustTracker::Taken;
 
 class Trust : public Site {
  protected:
@@ -25,7 +25,7 @@ class Trust : public Site {
     person_.statement["rev"] = {{"list", "people"}, {"number", 1}};
     name(first_);
     trust_.emplace(from_hex_exactly<32>(first_.hash()).value());
-    ASSERT_EQ(take(first_), Taken::news);
+    ASSERT_EQ(take(first_), Taken::newer);
     Site::SetUp();
   }
   Taken take(const Bundle& bundle) {
@@ -139,7 +139,7 @@ TEST_F(WorkingDay, OnlyATabRenewsAndNotAgainForTenMinutes) {
 TEST_F(Trust, IsMissingWithoutARevocationList) {
   EXPECT_EQ(outcome(), "revocation_stale");
   EXPECT_EQ(trust_state_->open_until_s(), 0U);
-  EXPECT_EQ(take_list(1, now + 60), Taken::news);
+  EXPECT_EQ(take_list(1, now + 60), Taken::newer);
   EXPECT_EQ(take_list(1, now + 60), Taken::nothing);
   learn();
   EXPECT_EQ(outcome(), "allowed") << last_.record->decision.why;
@@ -205,11 +205,11 @@ TEST_F(Trust, LastsForMinutesWithoutAListThatIsKnownToExist) {
 TEST_F(Trust, FollowsTheChainOfBundles) {
   take_list(1, now + 60);
   const Bundle second = first_.next();
-  EXPECT_EQ(take(second), Taken::news);
+  EXPECT_EQ(take(second), Taken::newer);
   learn();
   EXPECT_EQ(outcome(), "allowed") << last_.record->decision.why;  // it saw the one before
   const Bundle third = second.next();
-  EXPECT_EQ(take(third), Taken::news);
+  EXPECT_EQ(take(third), Taken::newer);
   EXPECT_EQ(take(second), Taken::nothing);
   learn();
   EXPECT_EQ(outcome(), "bundle_old");

@@ -68,8 +68,8 @@ TEST(KnownPeople, JobsAreOfIssuersThatBindByAudience) {
 }
 
 TEST(KnownPeople, CanTellOnlyByAPolicy) {
-  EXPECT_FALSE(seen({policy, "erased"}, "alice").can_tell());
-  EXPECT_TRUE(seen().can_tell());
+  EXPECT_FALSE(seen({policy, "erased"}, "alice").is_conclusive());
+  EXPECT_TRUE(seen().is_conclusive());
 }
 
 }  // namespace

@@ -104,7 +104,7 @@ TEST_F(NextLists, AnEntryNeverEndsEarlierNorAfterTenYears) {
   EXPECT_TRUE(sign({person("alice", 20)}).is_needed);
   EXPECT_EQ(newest().entries.at(0).until, now_ + 20 * day);
   sign({person("alice", 5000)});
-  EXPECT_EQ(newest().entries.at(0).until, now_ + statement::longest_entry_life_s);
+  EXPECT_EQ(newest().entries.at(0).until, now_ + statement::max_entry_lifetime_s);
 }
 
 TEST_F(NextLists, HealTwoListsOfOneNumberAndOneThatForgot) {

@@ -88,8 +88,8 @@ class RevokingSteps : public ::testing::Test {
       snapshot_.nodes.push_back(
           {node, std::nullopt, true, true, {{record_, wire::RootState::active, {}}}});
     (void)nodes_.publish(nodes_.all(), testing::signed_list(testing::people_list(1)));
-    keeper_.survey = [this]() -> Result<home::QuorumSnapshot> { return snapshot_; };
-    keeper_.sign_list = [](const NextList& next) -> Result<attestation::Envelope> {
+    callbacks_.take_snapshot = [this]() -> Result<home::QuorumSnapshot> { return snapshot_; };
+    callbacks_.sign_list = [](const NextList& next) -> Result<attestation::Envelope> {
       return testing::signed_list(nlohmann::json::parse(text_of(next.payload)));
     };
   }
@@ -104,7 +104,7 @@ class RevokingSteps : public ::testing::Test {
     ListExchange exchange(nodes_, home_, roots);
     EXPECT_TRUE(exchange.gather());
     goal.root_id = key.bytes();
-    return revocation::revoke(nodes_, home_, exchange, keeper_, goal);
+    return revocation::revoke(nodes_, home_, exchange, callbacks_, goal);
   }
   Outcome revoke_bob() { return run({{}, {entry_for("bob")}}); }
   // On the one newest list of the first node.
@@ -123,7 +123,7 @@ class RevokingSteps : public ::testing::Test {
   ListShelves nodes_;
   EmptyHome home_;
   home::QuorumSnapshot snapshot_;
-  Keeper keeper_;
+  RevocationCallbacks callbacks_;
 };
 
 TEST_F(RevokingSteps, AllEntriesAreOnAListHoweverManyThatTakes) {
@@ -146,7 +146,7 @@ TEST_F(RevokingSteps, ARenewalSignsAListOnlyAfterHalfItsTime) {
 
 TEST_F(RevokingSteps, AListThatAnotherKeeperGotMeanwhileIsMerged) {
   bool has_raced = false;
-  keeper_.sign_list = [&, sign = keeper_.sign_list](const NextList& next) {
+  callbacks_.sign_list = [&, sign = callbacks_.sign_list](const NextList& next) {
     if (!std::exchange(has_raced, true))
       (void)nodes_.publish(nodes_.all(), testing::signed_list(testing::people_list(2, {"alice"})));
     return sign(next);
@@ -171,7 +171,7 @@ TEST_F(RevokingSteps, OnlyAMemberThatShowsTheListInTheRightEpochCounts) {
 }
 
 TEST_F(RevokingSteps, LedgersAreReadOnceTheListIsHeldAndAGapIsReportedAtTheEnd) {
-  keeper_.find_certificates = [&](const Counted& counted) -> Result<Found> {
+  callbacks_.find_certificates = [&](const Counted& counted) -> Result<Found> {
     EXPECT_THAT(listed(), ::testing::ElementsAre("bob"));
     EXPECT_EQ(counted.at(record_.root_id()).size(), 3U);
     return Found{{entry_for("his certificate")}, {Gap{"files", 1}}};
@@ -222,7 +222,7 @@ TEST_F(RevokingSteps, AListWhoseBatchNobodyHasIsStillKnownToBeNewer) {
 }
 
 TEST_F(RevokingSteps, ARefusedListEntersNothingAndIsAFailure) {
-  keeper_.sign_list = [](const NextList& /*next*/) -> Result<attestation::Envelope> {
+  callbacks_.sign_list = [](const NextList& /*next*/) -> Result<attestation::Envelope> {
     return fail(Code::requester_not_allowed, "no keeper");
   };
   const Outcome outcome = revoke_bob();
@@ -233,11 +233,11 @@ TEST_F(RevokingSteps, ARefusedListEntersNothingAndIsAFailure) {
 
 TEST_F(RevokingSteps, TheFirstOfTwoErrorsWithOneMessageIsReported) {
   bool has_tried_signing = false;
-  keeper_.sign_list = [&](const NextList& /*next*/) -> Result<attestation::Envelope> {
+  callbacks_.sign_list = [&](const NextList& /*next*/) -> Result<attestation::Envelope> {
     has_tried_signing = true;
     return fail(Code::requester_not_allowed, "it failed");
   };
-  keeper_.survey = [&]() -> Result<home::QuorumSnapshot> {
+  callbacks_.take_snapshot = [&]() -> Result<home::QuorumSnapshot> {
     if (has_tried_signing) return fail(Code::io, "it failed");
     return snapshot_;
   };

@@ -99,7 +99,7 @@ TEST_F(DriverSigning, ANodeThatHasUsedUpItsTimeIsAskedForNoMoreDocuments) {
   const auto call = [&](std::size_t node, Milliseconds timeout) {
     ConnectedNodes connected(*quorum_, timeout);
     const TrustDocumentQuery wanted{std::string(statement::bundle_type), {}, 0, 0};
-    return connected.held(std::array{connected.all()[node]}, wanted).front().error().code;
+    return connected.fetch_document(std::array{connected.all()[node]}, wanted).front().error().code;
   };
   constexpr Code answered = Code::ceremony_unknown;  // a fake node holds nothing
   ASSERT_EQ(call(0, patience), answered);
@@ -195,7 +195,7 @@ TEST_F(DriverSigning, NamesTheNodeThatLies) {
   const SigningEnd end = sign();
   const auto* failed = std::get_if<signing::Failed>(&end);
   ASSERT_NE(failed, nullptr);
-  EXPECT_EQ(of(failed->report.nodes, "bravo").conduct, signing::SignerStatus::lied);
+  EXPECT_EQ(of(failed->report.nodes, "bravo").status, signing::SignerStatus::lied);
   EXPECT_TRUE(of(failed->report.nodes, "bravo").evidence.has_value());
 }
 
@@ -236,8 +236,8 @@ TEST_F(DriverSigning, EndsAtTheDeadlineAndSaysWhoWasOutOfReachAndWhoWasSilent) {
   const auto* failed = std::get_if<signing::Failed>(&end);
   ASSERT_NE(failed, nullptr);
   EXPECT_EQ(failed->report.outcome, signing::Outcome::too_few_nodes);
-  EXPECT_EQ(of(failed->report.nodes, "bravo").conduct, signing::SignerStatus::unreachable);
-  EXPECT_EQ(of(failed->report.nodes, "charlie").conduct, signing::SignerStatus::silent);
+  EXPECT_EQ(of(failed->report.nodes, "bravo").status, signing::SignerStatus::unreachable);
+  EXPECT_EQ(of(failed->report.nodes, "charlie").status, signing::SignerStatus::silent);
 }
 
 TEST_F(DriverSigning, SaysWhyTheNodesRefused) {
@@ -249,7 +249,7 @@ TEST_F(DriverSigning, SaysWhyTheNodesRefused) {
   // Two refusals settle it, whosever come first; the third node may not have spoken yet.
   std::size_t refusals = 0;
   for (const signing::NodeReport& node : failed->report.nodes) {
-    if (node.conduct != signing::SignerStatus::refused) continue;
+    if (node.status != signing::SignerStatus::refused) continue;
     ++refusals;
     EXPECT_EQ(node.code, number(Code::requester_not_allowed));
     EXPECT_EQ(node.reason, "nobody asks \\x07 this node");  // no bell for the terminal
@@ -291,7 +291,7 @@ TEST_F(DriverSigning, ReportsEveryMemberOfACeremonyThatRefuses) {
   plan.proposal =
       ceremony::encode(ceremony::propose({"other", "file", 2, members}, 1000, entropy).value());
   const CeremonyEnd end = lead(*quorum_, ceremony::Leader::make(std::move(plan)).value(),
-                               ceremony::Begin::anew, patience, {});
+                               ceremony::Begin::from_scratch, patience, {});
   const auto* failed = std::get_if<ceremony::Failed>(&end);
   ASSERT_NE(failed, nullptr);
   ASSERT_EQ(failed->report.members.size(), 3u);
@@ -311,7 +311,7 @@ TEST_F(DriverSigning, ShowsARequestThatWaitsToTheNodesThatDidNotSeeItYet) {
   }
   std::set<frost::Identifier> rest;
   for (const signing::NodeReport& node : report.nodes) {
-    if (node.conduct == signing::SignerStatus::answered) {
+    if (node.status == signing::SignerStatus::answered) {
       rest.insert(node.node);
       continue;
     }
@@ -332,7 +332,7 @@ TEST_F(DriverSigning, ShowsARequestThatWaitsToTheNodesThatDidNotSeeItYet) {
   const auto shown = show(*quorum_, task, statement::encode(wanted_.request), rest, patience);
   ASSERT_EQ(shown.size(), 1u);
   EXPECT_EQ(shown[0].node, *rest.begin());
-  EXPECT_EQ(shown[0].conduct, signing::SignerStatus::refused);
+  EXPECT_EQ(shown[0].status, signing::SignerStatus::refused);
   EXPECT_EQ(shown[0].code, number(Code::approval_missing));
   EXPECT_EQ(shown[0].reason, "1 more of release-managers");
   ASSERT_TRUE(shown[0].verdict.has_value());

@@ -66,12 +66,12 @@ TEST(BriefAnswers, ConvictALiarWithItsSlice) {
 }
 
 TEST(BriefAnswers, AccuseNobodyOfAPartialThatItDidNotSign) {
-  for (const Conduct conduct : {Conduct::lies_unsigned, Conduct::lies_beside_its_slice}) {
+  for (const Conduct status : {Conduct::lies_unsigned, Conduct::lies_beside_its_slice}) {
     for (const bool is_brief : {true, false}) {
-      Trial trial = two_of_three_with(conduct);
+      Trial trial = two_of_three_with(status);
       trial.task.wants_brief = is_brief;
       ASSERT_TRUE(trial.signs());
-      EXPECT_EQ(trial.report(0).conduct, signing::SignerStatus::malformed) << conduct << is_brief;
+      EXPECT_EQ(trial.report(0).status, signing::SignerStatus::malformed) << status << is_brief;
       EXPECT_FALSE(trial.report(0).evidence.has_value());
     }
   }
@@ -81,7 +81,7 @@ TEST(BriefAnswers, WithAWrongRCostNoSessionAndEndBriefAnswersOfThatNode) {
   Trial trial = two_of_three_with(Conduct::names_another_r);
   ASSERT_TRUE(trial.signs());
   EXPECT_EQ(trial.sessions, 1U);
-  EXPECT_EQ(trial.report(0).conduct, signing::SignerStatus::answered);
+  EXPECT_EQ(trial.report(0).status, signing::SignerStatus::answered);
   EXPECT_TRUE(trial.latencies.is_doubted(trial.identity(0)));
   EXPECT_FALSE(trial.latencies.is_doubted(trial.identity(1)));
 
@@ -96,7 +96,7 @@ TEST(BadCommitments, CostTheirOwnerAndNoneWhoRefusedThem) {
   Trial trial(3, {Conduct::gives_no_point, Conduct::honest, Conduct::honest, Conduct::honest});
   ASSERT_TRUE(trial.signs());
   EXPECT_EQ(trial.sessions, 2U);
-  EXPECT_EQ(trial.report(0).conduct, signing::SignerStatus::malformed);
+  EXPECT_EQ(trial.report(0).status, signing::SignerStatus::malformed);
   EXPECT_TRUE(trial.latencies.is_doubted(trial.identity(0)));
 }
 
@@ -105,7 +105,7 @@ TEST(BadCommitments, OfADoubtedNodeReachNoOtherNode) {
   trial.latencies.doubt(trial.identity(0));
   ASSERT_TRUE(trial.signs());
   EXPECT_EQ(trial.outcome.asked_to_sign, 2U);
-  EXPECT_EQ(trial.report(0).conduct, signing::SignerStatus::malformed);
+  EXPECT_EQ(trial.report(0).status, signing::SignerStatus::malformed);
 }
 
 TEST(BadCommitments, AreNoExcuseWhereAllAreGood) {
@@ -115,7 +115,7 @@ TEST(BadCommitments, AreNoExcuseWhereAllAreGood) {
   const auto last = core.handle(
       1, signing::Refused{identifier(1), number(Code::commitments_malformed), "no point"});
   ASSERT_EQ(last.size(), 1U);
-  EXPECT_EQ(std::get<signing::Failed>(last[0]).report.nodes[0].conduct,
+  EXPECT_EQ(std::get<signing::Failed>(last[0]).report.nodes[0].status,
             signing::SignerStatus::refused);
 }
 

@@ -53,8 +53,8 @@ TEST_F(CommitmentCacheTest, GivesEachPairOnceOldestFirst) {
 
 TEST_F(CommitmentCacheTest, DropsPairsAfterEightMinutes) {
   put(1000, 0, fresh(0, 1));
-  EXPECT_EQ(count(1000 + ceremony::commitment_life_ms, 0), 1u);
-  EXPECT_EQ(count(1001 + ceremony::commitment_life_ms, 0), 0u);
+  EXPECT_EQ(count(1000 + ceremony::commitment_lifetime_ms, 0), 1u);
+  EXPECT_EQ(count(1001 + ceremony::commitment_lifetime_ms, 0), 0u);
 }
 
 TEST_F(CommitmentCacheTest, DropsPairsOfAnEarlierBoot) {

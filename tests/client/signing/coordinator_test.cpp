@@ -52,7 +52,7 @@ TEST(Coordinator, NamesWhoLiedAndSignsWithTheOthers) {
   const testing::Outcome outcome = world.run(coordinator, {world.cached()}, 10'000);
   ASSERT_TRUE(outcome.finished.has_value());
   const NodeReport& liar = node(outcome.finished->nodes, 1);
-  EXPECT_EQ(liar.conduct, signing::SignerStatus::lied);
+  EXPECT_EQ(liar.status, signing::SignerStatus::lied);
   ASSERT_TRUE(liar.evidence.has_value());
   EXPECT_EQ(verify_blame(*liar.evidence).value().number(), 1);
   EXPECT_EQ(signing::text(liar), "node-1 lied: sent a wrong partial signature");
@@ -65,7 +65,7 @@ TEST(Coordinator, ReportsEachNodesReasonWhenTooManyRefuse) {
   const Report& report = outcome.failed->report;
   EXPECT_EQ(signing::text(node(report.nodes, 1)),
             "node-1 refused: requester_not_allowed: nobody knows you");
-  EXPECT_EQ(node(report.nodes, 7).conduct, signing::SignerStatus::silent);
+  EXPECT_EQ(node(report.nodes, 7).status, signing::SignerStatus::silent);
   EXPECT_EQ(report.summary(), "too few nodes: 2 of 3 are needed, 1 refused, 1 silent");
 }
 
@@ -90,7 +90,7 @@ TEST(Coordinator, SaysAtTheDeadlineWhoCouldNotBeReached) {
   EXPECT_EQ(report.outcome, signing::Outcome::too_few_nodes);
   EXPECT_EQ(signing::text(node(report.nodes, 1)), "node-1 unreachable: connection refused");
   EXPECT_EQ(node(report.nodes, 4).reason, "no route to host");
-  EXPECT_EQ(node(report.nodes, 7).conduct, signing::SignerStatus::silent);
+  EXPECT_EQ(node(report.nodes, 7).status, signing::SignerStatus::silent);
   EXPECT_TRUE(coordinator.handle(10'001, Tick{}).empty());  // it is over
 }
 
@@ -132,7 +132,7 @@ TEST(Coordinator, LetsNobodyIntoASecondSessionBeforeItsFirstAnswerIsVerified) {
   testing::Outcome outcome;
   EXPECT_EQ(sessions_with_quick_first(world, outcome), 1u);
   ASSERT_TRUE(outcome.failed.has_value());
-  EXPECT_EQ(node(outcome.failed->report.nodes, 1).conduct, signing::SignerStatus::lied);
+  EXPECT_EQ(node(outcome.failed->report.nodes, 1).status, signing::SignerStatus::lied);
 }
 
 TEST(Coordinator, GivesUpOnANodeThatForgetsForTheFifthTime) {
@@ -140,7 +140,7 @@ TEST(Coordinator, GivesUpOnANodeThatForgetsForTheFifthTime) {
   const testing::Outcome outcome = run(world);
   ASSERT_TRUE(outcome.failed.has_value());
   EXPECT_EQ(outcome.nonces_forgotten, 5u);
-  EXPECT_EQ(node(outcome.failed->report.nodes, 1).conduct, signing::SignerStatus::unstable);
+  EXPECT_EQ(node(outcome.failed->report.nodes, 1).status, signing::SignerStatus::unstable);
   EXPECT_EQ(outcome.failed->report.outcome, signing::Outcome::too_few_nodes);
 }
 
@@ -178,7 +178,7 @@ TEST(Coordinator, LeavesOutWhomItWasNotToAsk) {
   Coordinator coordinator = Coordinator::make(std::move(task), latencies).value();
   const testing::Outcome outcome = world.run(coordinator, {}, 10'000);
   ASSERT_TRUE(outcome.finished.has_value());
-  EXPECT_EQ(node(outcome.finished->nodes, 1).conduct, signing::SignerStatus::not_asked);
+  EXPECT_EQ(node(outcome.finished->nodes, 1).status, signing::SignerStatus::not_asked);
   EXPECT_FALSE(outcome.finished->verdicts.contains(identifier(1)));
 }
 

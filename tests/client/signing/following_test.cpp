@@ -84,7 +84,7 @@ TEST_F(MovingRoot, WhoConfirmedACreationMayHaveAShareAlsoIfItWasToldThatItIsSpoi
     rpc::Description description;
     description.ceremonies.emplace_back().proposal = creation.value();
     description.ceremonies.back().state = OpenEnum<wire::CeremonyState>::from_text(state);
-    EXPECT_EQ(!rpc::standing_of(description, root).confirmed_first.empty(), may_have_share)
+    EXPECT_EQ(!rpc::epoch_state_of(description, root).confirmed_first.empty(), may_have_share)
         << state;
   }
 }

@@ -36,7 +36,7 @@ class MovingRoot : public ::testing::Test {
     const Bytes bytes = encode(proposal);
     ceremony::Plan plan{bytes, {world.administrator.sshsig("quorate-proposal", bytes)}, {}};
     if (proposal.needs_operators())
-      plan.operator_word = world.administrator.sshsig("quorate-operator", id(proposal));
+      plan.operator_confirmation = world.administrator.sshsig("quorate-operator", id(proposal));
     std::map<frost::Identifier, std::size_t> hosts;
     for (const ceremony::Party& party : ceremony::parties(proposal)) {
       hosts.emplace(party.number, host_of(party.identity));

@@ -175,10 +175,10 @@ TEST(Pauses, DoubleForEachNodeUpToTheLongest) {
   Pauses pauses(4'000);
   std::vector<std::uint64_t> turns;
   for (std::uint64_t now_ms = 0; now_ms <= 10'000; now_ms += 1'000) {
-    if (pauses.take_turn("alpha", now_ms)) turns.push_back(now_ms);
+    if (pauses.claim_attempt("alpha", now_ms)) turns.push_back(now_ms);
   }
   EXPECT_EQ(turns, (std::vector<std::uint64_t>{0, 2'000, 6'000, 10'000}));
-  EXPECT_TRUE(pauses.take_turn("bravo", 10'000));
+  EXPECT_TRUE(pauses.claim_attempt("bravo", 10'000));
 }
 
 }  // namespace

@@ -91,16 +91,16 @@ RC_GTEST_PROP(Coordinator, BlamesOnlyLiarsWithEvidenceThatHoldsByItself, ()) {
       outcome.finished ? outcome.finished->nodes : outcome.failed->report.nodes;
   RC_ASSERT(nodes.size() == setting.conduct.size());
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    RC_ASSERT((nodes[i].conduct == signing::SignerStatus::lied) == nodes[i].evidence.has_value());
+    RC_ASSERT((nodes[i].status == signing::SignerStatus::lied) == nodes[i].evidence.has_value());
     if (!nodes[i].evidence) continue;
     RC_ASSERT(setting.conduct[i] == Conduct::lies);
     RC_ASSERT(verify_blame(*nodes[i].evidence).value() == nodes[i].node);
   }
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     // Whoever is willing is never thrown out.
-    const bool is_out = nodes[i].conduct != signing::SignerStatus::answered &&
-                        nodes[i].conduct != signing::SignerStatus::silent &&
-                        nodes[i].conduct != signing::SignerStatus::unreachable;
+    const bool is_out = nodes[i].status != signing::SignerStatus::answered &&
+                        nodes[i].status != signing::SignerStatus::silent &&
+                        nodes[i].status != signing::SignerStatus::unreachable;
     const bool is_busy =
         setting.conduct[i] == Conduct::busy_at_first || setting.conduct[i] == Conduct::busy_to_sign;
     if (is_willing(setting.conduct[i]) && !is_busy) {
@@ -129,8 +129,8 @@ RC_GTEST_PROP(Coordinator, FailsAtOnceWhereNobodyIsSilentAndSaysHowBad, ()) {
   const signing::Report& report = outcome.failed->report;
   const auto unwilling = static_cast<std::size_t>(
       std::count_if(report.nodes.begin(), report.nodes.end(), [](const NodeReport& node) {
-        return node.conduct == signing::SignerStatus::refused ||
-               node.conduct == signing::SignerStatus::lied;
+        return node.status == signing::SignerStatus::refused ||
+               node.status == signing::SignerStatus::lied;
       }));
   const bool could_have_been = report.nodes.size() - unwilling >= setting.threshold;
   RC_ASSERT((report.outcome == signing::Outcome::too_few_nodes) == could_have_been);

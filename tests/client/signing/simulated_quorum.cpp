@@ -316,7 +316,7 @@ PartialArrived SimulatedQuorum::partial_answer(Node& node, const frost::Package&
         node.index, {body, encoding::sign(key, ceremony::partial_label, body)}, verdict(node), {}};
   const std::array<Bytes, 2> bodies = {body, Bytes(body.size(), 7)};
   const ceremony::SignedSlice slice = ceremony::sign_slice(key, bodies);
-  ceremony::Brief brief{slice.places[conduct == Conduct::lies_beside_its_slice ? 1 : 0],
+  ceremony::Brief brief{slice.positions[conduct == Conduct::lies_beside_its_slice ? 1 : 0],
                         frost::group_commitment(package, frost::binding_factors(package))->bytes()};
   if (conduct == Conduct::names_another_r) brief.named_r = other.public_key().bytes();
   return {node.index, {body, slice.signature}, verdict(node), {}, {}, brief};

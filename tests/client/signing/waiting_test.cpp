@@ -165,7 +165,7 @@ TEST(Blamed, IsAskedLastAndOnlyWhereOthersDoNotDo) {
   const Outcome outcome = world.run(coordinator, {world.cached()}, 10'000);
   ASSERT_TRUE(outcome.finished.has_value());
   EXPECT_EQ(coordinator.sessions(), 1u);
-  EXPECT_EQ(outcome.finished->nodes[0].conduct, signing::SignerStatus::answered) << "not needed";
+  EXPECT_EQ(outcome.finished->nodes[0].status, signing::SignerStatus::answered) << "not needed";
 }
 
 // Nor where a session waits for somebody silent: those who answered it are verified, and freed, for
@@ -184,7 +184,7 @@ TEST(Blamed, IsNotTakenInPlaceOfThoseWhoAnsweredAlready) {
   const Outcome outcome = world.run(coordinator, {world.cached()}, 10'000);
   ASSERT_TRUE(outcome.finished.has_value());
   EXPECT_EQ(coordinator.sessions(), 2u);
-  EXPECT_EQ(outcome.finished->nodes[0].conduct, signing::SignerStatus::answered) << "not needed";
+  EXPECT_EQ(outcome.finished->nodes[0].status, signing::SignerStatus::answered) << "not needed";
 }
 
 TEST(Blamed, StillSignsWhereItIsNeeded) {

@@ -168,7 +168,7 @@ TEST(NoncePool, LetsOnlyOldPairsGiveWayToThoseThatNobodyAskedFor) {
   EXPECT_EQ(test.fill(peer, 1, EvictionPolicy::old).error().code, Code::busy);
 
   test.now.monotonic_ms += 10'000;  // now the first two are old
-  EXPECT_EQ(test.pool.room(peer, 4, EvictionPolicy::old, test.now).value(), 2);
+  EXPECT_EQ(test.pool.available_count(peer, 4, EvictionPolicy::old, test.now).value(), 2);
   EXPECT_EQ(test.fill(peer, 4, EvictionPolicy::old).value().size(), 2);
   EXPECT_EQ(test.take_failure(peer, old[0]), Code::nonce_spent);
   EXPECT_TRUE(test.pool.take(peer, young[0], test.now));

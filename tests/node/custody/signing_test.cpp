@@ -20,7 +20,7 @@ using ::testing::HasSubstr;
 Result<frost::Partial> one_partial(Custody& custody, const ShareRef& share, const PeerKey& peer,
                                    const frost::Package& package, const Clocks& clocks) {
   const PartialOrder order{peer, package};
-  QUORATE_TRY(const MadePartial made, custody.frost_partials(share, {&order, 1}, clocks).front());
+  QUORATE_TRY(const PartialResult made, custody.frost_partials(share, {&order, 1}, clocks).front());
   return made.partial;
 }
 

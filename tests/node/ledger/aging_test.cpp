@@ -140,7 +140,7 @@ TEST_F(AgingTest, AMissingFileFailsOnlyWhatNeedsItAndIsNamed) {
   for (const std::string name : {"1.leaves", "1.texts"}) {
     std::filesystem::rename(file(name), folder_ / "away");
     start();
-    for (int segment = 0; segment < 2; ++segment) node_.ledger().archive().look();
+    for (int segment = 0; segment < 2; ++segment) node_.ledger().archive().check_segments();
     EXPECT_TRUE(state().problem.starts_with("archive/" + name + " is missing")) << state().problem;
     EXPECT_EQ(node_.ledger().history(16, 1, 0).error().code, Code::io);
     EXPECT_TRUE(node_.ledger().history(0, 16, 0));
@@ -152,7 +152,7 @@ TEST_F(AgingTest, AMissingFileFailsOnlyWhatNeedsItAndIsNamed) {
     EXPECT_FALSE(erase_before(5));
     EXPECT_FALSE(archive_before(1000));
     std::filesystem::rename(folder_ / "away", file(name));
-    for (int segment = 0; segment < 2; ++segment) node_.ledger().archive().look();
+    for (int segment = 0; segment < 2; ++segment) node_.ledger().archive().check_segments();
     EXPECT_EQ(state().problem, "");
     EXPECT_TRUE(is_shown("person 0."));
   }

@@ -42,7 +42,7 @@ std::string acme_file(const std::string& acme, const std::string& names = corp_n
 
 struct Ordered {
   std::vector<std::string> names = {"a.b.corp.example"};
-  RequestPath way = RequestPath::finalize;
+  RequestPath request_path = RequestPath::finalize;
   std::string profile = "acme";
   std::string thumb = other_thumb;
   Bytes key = plain_key(99).blob();
@@ -57,12 +57,12 @@ Decision validate_order(const Policy& policy, const Ordered& order,
   const statement::Statement asked{statement::Kind::x509, {},  "tls", order.profile, {}, noon,
                                    noon + 3600,           leaf};
   const statement::VerifiedEvidence who =
-      order.way == RequestPath::direct
+      order.request_path == RequestPath::direct
           ? requested_by_alice()
           : statement::VerifiedEvidence{policy.person_of_account(order.thumb), {}, {}};
   Facts facts{asked, who, noon};
-  facts.way = order.way;
-  return policy.judge(facts, limits);
+  facts.request_path = order.request_path;
+  return policy.evaluate(facts, limits);
 }
 
 TEST(AcmeRules, AnyAccountGetsWhatTheRulesForCertificatesAllow) {
@@ -75,27 +75,33 @@ TEST(AcmeRules, AnyAccountGetsWhatTheRulesForCertificatesAllow) {
 
 TEST(AcmeRules, AnOrderIsJudgedByAllButTheKey) {
   const Policy policy = load(acme_file("accounts = 'any'"));
-  EXPECT_EQ(reason(validate_order(policy, {.way = RequestPath::order, .key = {}})), "");
+  EXPECT_EQ(reason(validate_order(policy, {.request_path = RequestPath::order, .key = {}})), "");
   EXPECT_EQ(code(validate_order(policy, {.key = {}})), Code::key_not_allowed);
-  EXPECT_EQ(code(validate_order(policy, {.names = {"example.com"}, .way = RequestPath::order})),
-            Code::name_not_allowed);
+  EXPECT_EQ(
+      code(validate_order(policy, {.names = {"example.com"}, .request_path = RequestPath::order})),
+      Code::name_not_allowed);
 }
 
 TEST(AcmeRules, OrdersAndOtherRequestsNeverShareAProfile) {
   const Policy policy = load(acme_file("accounts = 'listed'") + servers_profile("plain", ""));
-  for (const RequestPath way : {RequestPath::order, RequestPath::finalize}) {
-    EXPECT_EQ(reason(validate_order(policy, {.way = way, .thumb = web_thumb})), "");
-    EXPECT_EQ(code(validate_order(policy, {.way = way, .profile = "plain", .thumb = web_thumb})),
+  for (const RequestPath request_path : {RequestPath::order, RequestPath::finalize}) {
+    EXPECT_EQ(reason(validate_order(policy, {.request_path = request_path, .thumb = web_thumb})),
+              "");
+    EXPECT_EQ(code(validate_order(
+                  policy, {.request_path = request_path, .profile = "plain", .thumb = web_thumb})),
               Code::requester_not_allowed);
     for (const char* profile : {"", "other", "engineer-ssh"})
-      EXPECT_EQ(code(validate_order(policy, {.way = way, .profile = profile, .thumb = web_thumb})),
-                Code::profile_unknown);
+      EXPECT_EQ(
+          code(validate_order(
+              policy, {.request_path = request_path, .profile = profile, .thumb = web_thumb})),
+          Code::profile_unknown);
   }
   // alice is in the groups of both.
-  EXPECT_EQ(code(validate_order(policy, {.way = RequestPath::direct})),
+  EXPECT_EQ(code(validate_order(policy, {.request_path = RequestPath::direct})),
             Code::requester_not_allowed);
-  EXPECT_EQ(validate_order(policy, {.way = RequestPath::direct, .profile = ""}).profile_name,
-            "plain");
+  EXPECT_EQ(
+      validate_order(policy, {.request_path = RequestPath::direct, .profile = ""}).profile_name,
+      "plain");
   EXPECT_THAT(added_warnings(policy), Not(Contains(HasSubstr("must always name"))));
   EXPECT_EQ(policy.acme_rules("tls", "plain"), nullptr);
   EXPECT_EQ(policy.acme_rules("files", "acme"), nullptr);
@@ -170,7 +176,8 @@ TEST(AcmeRules, EachNameHasARateOfItsOwnWhoeverAsks) {
   EXPECT_THAT(refused.charges, IsEmpty());
   EXPECT_EQ(
       code(validate_order(
-          policy, {.names = {"a.corp.example"}, .way = RequestPath::order, .thumb = web_thumb},
+          policy,
+          {.names = {"a.corp.example"}, .request_path = RequestPath::order, .thumb = web_thumb},
           limits)),
       Code::rate_limited);
   EXPECT_EQ(reason(validate_order(policy, {.names = {"c.corp.example"}}, limits)), "");

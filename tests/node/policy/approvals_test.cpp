@@ -103,9 +103,9 @@ TEST_F(Approvals, ARevokedApproverDoesNotCount) {
   facts.is_revoked = [](const std::string& person, const ssh::PublicKey& key) {
     return person == "carol" && key == carol_fido();
   };
-  EXPECT_EQ(code(one_.judge(facts, NoLimits())), Code::revoked);
+  EXPECT_EQ(code(one_.evaluate(facts, NoLimits())), Code::revoked);
   judgement.approvers.push_back(approval("dave", dave_fido()));
-  const Decision other = one_.judge(facts, NoLimits());
+  const Decision other = one_.evaluate(facts, NoLimits());
   EXPECT_TRUE(other.status.has_value());
   EXPECT_THAT(other.approvals, ElementsAre(1));
 }

@@ -212,7 +212,7 @@ inline statement::Approver approval(const std::string& person, const ssh::Public
 
 inline Decision judge(const Policy& policy, const statement::Statement& statement,
                       const statement::VerifiedEvidence& judgement) {
-  return policy.judge(Facts{statement, judgement, noon}, NoLimits());
+  return policy.evaluate(Facts{statement, judgement, noon}, NoLimits());
 }
 
 // The code of a refusal, or none for an approval.

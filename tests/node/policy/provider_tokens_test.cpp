@@ -170,8 +170,8 @@ class ProviderTokens : public ::testing::TestWithParam<std::string> {
         providers_, {noon + after_s, 0},
         [](const std::string&, const std::string&) { return std::nullopt; },
         [](std::string_view) { return false; });
-    const auto facts =
-        verifier.judge(key().token("RS256", shape.header.dump(), shape.claims.dump()), bound_to);
+    const auto facts = verifier.validate_token(
+        key().token("RS256", shape.header.dump(), shape.claims.dump()), bound_to);
     if (!facts) {
       return std::string(quorate::name(facts.error().code)) + ": " + facts.error().message;
     }

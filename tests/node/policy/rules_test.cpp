@@ -234,19 +234,19 @@ TEST(PolicyRules, LimitsSayWhenToAskAgain) {
   const statement::Statement asked = certificate_statement();
   const statement::VerifiedEvidence alice = requested_by_alice();
   const Facts facts{asked, alice, noon};
-  const Decision hers = policy.judge(facts, EmptyBuckets("engineer-ssh/alice"));
+  const Decision hers = policy.evaluate(facts, EmptyBuckets("engineer-ssh/alice"));
   EXPECT_EQ(code(hers), Code::rate_limited);
   EXPECT_EQ(reason(hers),
             "profile engineer-ssh allows 20 in 1 h to each requester; ask again in 90 s");
-  EXPECT_EQ(code(policy.judge(facts, EmptyBuckets("engineer-ssh"))), Code::rate_limited);
-  EXPECT_TRUE(policy.judge(facts, EmptyBuckets("engineer-ssh/bob")).status.has_value());
+  EXPECT_EQ(code(policy.evaluate(facts, EmptyBuckets("engineer-ssh"))), Code::rate_limited);
+  EXPECT_TRUE(policy.evaluate(facts, EmptyBuckets("engineer-ssh/bob")).status.has_value());
 }
 
 TEST(PolicyRules, OutsideItsHours) {
   const Policy policy = load(example());
   const statement::Statement asked = certificate_statement();
   const statement::VerifiedEvidence alice = requested_by_alice();
-  const Decision evening = policy.judge(Facts{asked, alice, noon + 7 * 3600}, NoLimits());
+  const Decision evening = policy.evaluate(Facts{asked, alice, noon + 7 * 3600}, NoLimits());
   EXPECT_EQ(code(evening), Code::outside_hours);
   EXPECT_EQ(reason(evening), "profile engineer-ssh signs only: Mon-Fri 07:00-19:00 Europe/Berlin");
 }
@@ -255,11 +255,11 @@ TEST(PolicyRules, AStaleListStopsWhatNeedsAFreshOne) {
   const Policy policy = load(with("needs_fresh_list = false", "needs_fresh_list = true"));
   const statement::Statement asked = certificate_statement();
   const statement::VerifiedEvidence alice = requested_by_alice();
-  EXPECT_TRUE(policy.judge(Facts{asked, alice, noon}, NoLimits()).status.has_value());
-  EXPECT_EQ(code(policy.judge(Facts{asked, alice, noon, ListState::stale}, NoLimits())),
+  EXPECT_TRUE(policy.evaluate(Facts{asked, alice, noon}, NoLimits()).status.has_value());
+  EXPECT_EQ(code(policy.evaluate(Facts{asked, alice, noon, ListState::stale}, NoLimits())),
             Code::field_not_allowed);
   EXPECT_TRUE(load(example())
-                  .judge(Facts{asked, alice, noon, ListState::stale}, NoLimits())
+                  .evaluate(Facts{asked, alice, noon, ListState::stale}, NoLimits())
                   .status.has_value());
 }
 
@@ -278,7 +278,7 @@ TEST(PolicyRules, TheFirstCodeOfTheTableIsTheAnswer) {
   statement::VerifiedEvidence who = requested_by(by_key("erin", erin_key()));
   Facts facts{asked, who, noon + 7 * 3600, ListState::stale};
   const EmptyBuckets empty("engineer-ssh");
-  const auto next = [&](const Limits& limits) { return code(policy.judge(facts, limits)); };
+  const auto next = [&](const Limits& limits) { return code(policy.evaluate(facts, limits)); };
   auto& certificate_asked = std::get<statement::SshCertificate>(asked.body);
 
   EXPECT_EQ(next(empty), Code::requester_not_allowed);

@@ -327,7 +327,7 @@ TEST_F(TurnsTest, ASilentReplicaIsAWarningWithTheWayOut) {
   ASSERT_EQ(faults.size(), 1u);
   EXPECT_EQ(faults[0].code, wire::FaultCode::replica_down);
   EXPECT_FALSE(faults[0].refuses);
-  EXPECT_THAT(faults[0].words, ::testing::HasSubstr("database accept DIR b"));
+  EXPECT_THAT(faults[0].message, ::testing::HasSubstr("database accept DIR b"));
   const std::vector<wire::ReplicaHealth> expected{
       {"a", wire::ReplicaState::serving, "1.2.3", heard_s + 10, true},
       {"b", wire::ReplicaState::silent, "1.2.3", heard_s, false}};

@@ -105,11 +105,11 @@ TEST_F(Additions, AnOlderListIsGivenToOthersWhileItBinds) {
   const statement::RootId id = root_id(revocation_root);
   const TrustStore::Wanted older{std::string(statement::revocation_type),
                                  Bytes(id.begin(), id.end()), 1};
-  EXPECT_EQ(trust_store_->held(older).value().envelope.value().payload,
+  EXPECT_EQ(trust_store_->find_document(older).value().envelope.value().payload,
             bytes_of_json(list(1, {erin_})));
   EXPECT_EQ(trust_store_->all_that_binds().value().size(), 2u);
   ASSERT_TRUE(publish_list(list(3, {erin_})));
-  EXPECT_EQ(trust_store_->held(older).value().count, 0u);
+  EXPECT_EQ(trust_store_->find_document(older).value().count, 0u);
   EXPECT_EQ(trust_store_->all_that_binds().value().size(), 1u);
 }
 

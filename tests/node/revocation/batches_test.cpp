@@ -18,7 +18,7 @@ class HeldBatches : public HoldingsTest {
     const statement::Hash hash = statement::batch_hash(batch);
     const TrustStore::Wanted wanted{std::string(statement::batch_type),
                                     Bytes(hash.begin(), hash.end()), 0};
-    const auto envelope = trust_store_->held(wanted).value().envelope;
+    const auto envelope = trust_store_->find_document(wanted).value().envelope;
     return envelope && envelope->payload == batch;
   }
   Status judge(const nlohmann::json& asked) {

@@ -146,7 +146,8 @@ Result<Taken> HoldingsTest::publish_list(const json& list, std::uint8_t root) {
 }
 
 TrustStore::StoredDocument HoldingsTest::held(std::uint64_t version, std::uint32_t index) {
-  return trust_store_->held({std::string(statement::bundle_type), {}, version, index}).value();
+  return trust_store_->find_document({std::string(statement::bundle_type), {}, version, index})
+      .value();
 }
 
 Result<Taken> HoldingsTest::publish_bundle(const json& bundle,

@@ -117,7 +117,7 @@ TEST_F(Lists, NameOfTheFirstApprovedListStays) {
 }
 
 TEST_F(Lists, NoEntryStaysForMoreThanTenYears) {
-  const std::uint64_t latest = start + 100 + statement::longest_entry_life_s;
+  const std::uint64_t latest = start + 100 + statement::max_entry_lifetime_s;
   EXPECT_THAT(publish_list(list(1, {entry("person", "alice", latest + 1)})),
               FailsWith(Code::field_not_allowed));
   EXPECT_THAT(publish_list(list(1, {entry("person", "alice", 9007199254740991)})),

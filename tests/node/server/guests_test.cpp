@@ -17,7 +17,7 @@ class ServerAmongStrangers : public RunningServer {
     settings_.deadlines.handshake = std::chrono::hours(1);
     settings_.deadlines.idle = std::chrono::hours(1);
     settings_.limits.handshakes.grace = std::chrono::hours(1);
-    settings_.limits.guests.life = std::chrono::hours(1);
+    settings_.limits.guests.lifetime = std::chrono::hours(1);
     settings_.stop = std::chrono::milliseconds(50);  // guests' asks stay open
     rlimit files{};
     ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &files), 0);
@@ -180,7 +180,7 @@ TEST_F(ServerAmongStrangers, AGuestWithAPassMakesRoomLast) {
 }
 
 TEST_F(ServerAmongStrangers, AGuestsTimeEnds) {
-  settings_.limits.guests.life = std::chrono::milliseconds(1);
+  settings_.limits.guests.lifetime = std::chrono::milliseconds(1);
   start_with_guests();
   const auto known = client(2);
   expect_closed(*guest(7));

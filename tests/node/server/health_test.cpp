@@ -20,7 +20,7 @@ TEST(ClientClocks, WarnWhileMostClientsDifferAndNotOnceTheClockIsSet) {
   ClientClocks clocks;
   EXPECT_FALSE(clocks.fault(at_seconds(true_s + 7200, 0)));
   clocks.hear(a_client(1), true_s, at_seconds(true_s + 7200, 0));
-  EXPECT_THAT(clocks.fault(at_seconds(true_s + 7500, 300)).value().words,
+  EXPECT_THAT(clocks.fault(at_seconds(true_s + 7500, 300)).value().message,
               ::testing::HasSubstr("2 h ahead"));
   EXPECT_FALSE(clocks.fault(at_seconds(true_s + 300, 300)));
   EXPECT_FALSE(clocks.fault(at_seconds(true_s + 7801, 601))) << "that was long ago";

@@ -101,17 +101,17 @@ TEST(AcmeSighting, HoldsOnlyForItsNodeOrderAndPlace) {
 TEST(AcmeEvidence, CountsMembersThatUsedAllowedMethodsAlone) {
   const Ordered it;
   Evidence evidence = it.evidence();
-  evidence.witnesses[1].results[1].seen.method = Method::dns_01;
-  const auto is_member = [&](const Identity& node) { return node != evidence.witnesses[2].node; };
+  evidence.validations[1].results[1].seen.method = Method::dns_01;
+  const auto is_member = [&](const Identity& node) { return node != evidence.validations[2].node; };
   EXPECT_EQ(counted_validators(evidence, is_member, bit(Method::http_01)),
-            std::vector{evidence.witnesses[0].node});
+            std::vector{evidence.validations[0].node});
   EXPECT_THAT(verify_validation_results(evidence), FailsWith(Code::signature_invalid));
 }
 
 TEST(AcmeEvidence, StandsAloneAndUnderALeaf) {
   const Ordered it;
   Evidence shuffled = it.evidence();
-  std::swap(shuffled.witnesses[0], shuffled.witnesses[2]);
+  std::swap(shuffled.validations[0], shuffled.validations[2]);
   const statement::Request good = request_for(it.finalized(it.csr()).value(), shuffled).value();
   EXPECT_EQ(evidence_in(statement::decode_request(encode(good)).value()).value(), it.evidence());
 
@@ -142,7 +142,7 @@ TEST(AcmeEvidence, PlantedBugsLetAnotherOrdersSightingsAndOneWitnessTwiceThrough
   }
   const plant::Planted bug(plant::Bug::witness_twice);
   Evidence evidence = it.evidence();
-  evidence.witnesses = {evidence.witnesses[0], evidence.witnesses[0]};
+  evidence.validations = {evidence.validations[0], evidence.validations[0]};
   const auto anybody = [](const Identity&) { return true; };
   EXPECT_THAT(
       counted_validators(decode_evidence(encode(evidence)).value(), anybody, bit(Method::http_01)),

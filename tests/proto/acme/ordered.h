@@ -53,7 +53,7 @@ struct Ordered {
   Bytes csr() const { return csr_for(server.key, order.terms.names); }
   acme::Evidence evidence() const {
     acme::Evidence out{order, owner.jwk(), owner.finalize(order, csr()), {}};
-    for (const auto& node : nodes) out.witnesses.push_back(witness_of(node, order));
+    for (const auto& node : nodes) out.validations.push_back(witness_of(node, order));
     return out;
   }
   Result<statement::Statement> finalized(ByteView with_csr) const {

@@ -105,7 +105,7 @@ TEST(Attacks, ASignatureIsTriedWithWhomItNamesOrWithAll) {
 // Provider's tokens cost as much as any signature.
 class CountingValidator final : public TokenValidator {
  public:
-  Result<std::string> judge(const Question& /*question*/) const override {
+  Result<std::string> validate_token(const Question& /*question*/) const override {
     ++asked;
     return fail(Code::token_invalid, "no token");
   }

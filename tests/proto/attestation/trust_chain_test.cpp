@@ -83,7 +83,7 @@ TEST(TrustChain, EndsWithAProofWhereTwoBundlesOfOneVersionAreSigned) {
   EXPECT_TRUE(chain.known(0).hashes.empty());
   EXPECT_THAT(chain.take(second.next().by({"eu", "us"})), FailsWith(Code::equivocation));
   ASSERT_TRUE(chain.split().has_value());
-  EXPECT_NE(chain.split()->one.payload, chain.split()->other.payload);
+  EXPECT_NE(chain.split()->first.payload, chain.split()->other.payload);
 }
 
 TEST(TrustChain, IsTheSameAfterItsEnvelopesWereReadAgain) {

@@ -87,7 +87,7 @@ WrongPartial in_a_slice(const Lie& made) {
   const std::vector<Bytes> bodies = {{1}, evidence.partial.body, {3}};
   const SignedSlice slice = sign_slice(made.whole.identities[made.liar], bodies);
   evidence.partial.signature = slice.signature;
-  evidence.slice = slice.places[1];
+  evidence.slice = slice.positions[1];
   return evidence;
 }
 

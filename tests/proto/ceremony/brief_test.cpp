@@ -30,10 +30,12 @@ TEST(Slice, IsTheTreeOfRfc6962UnderItsOwnLabel) {
     const SignedSlice slice = sign_slice(node, bodies);
     EXPECT_EQ(slice.signature,
               encoding::sign(node, "partials", encoding::Writer().u32(size).raw(root).bytes()));
-    ASSERT_EQ(slice.places.size(), size);
+    ASSERT_EQ(slice.positions.size(), size);
     for (std::uint32_t i = 0; i < size; ++i) {
-      EXPECT_EQ(slice.places[i], (IndexInSlice{size, root, i, ledger::inclusion_path(leaves, i)}));
-      EXPECT_TRUE(is_signed_by(node.public_key(), {bodies[i], slice.signature}, slice.places[i]));
+      EXPECT_EQ(slice.positions[i],
+                (IndexInSlice{size, root, i, ledger::inclusion_path(leaves, i)}));
+      EXPECT_TRUE(
+          is_signed_by(node.public_key(), {bodies[i], slice.signature}, slice.positions[i]));
     }
   }
 }
@@ -43,14 +45,14 @@ TEST(Slice, VouchesForNoOtherBodyPlaceSizeOrNode) {
   const std::vector<Bytes> bodies = some_bodies(7);
   const SignedSlice slice = sign_slice(node, bodies);
   const encoding::Signed partial{bodies[2], slice.signature};
-  EXPECT_FALSE(is_signed_by(identity_of(2).public_key(), partial, slice.places[2]));
-  EXPECT_FALSE(is_signed_by(node.public_key(), {bodies[3], slice.signature}, slice.places[2]));
+  EXPECT_FALSE(is_signed_by(identity_of(2).public_key(), partial, slice.positions[2]));
+  EXPECT_FALSE(is_signed_by(node.public_key(), {bodies[3], slice.signature}, slice.positions[2]));
   EXPECT_FALSE(is_signed_by(node.public_key(), partial, std::nullopt));
 
-  std::vector<IndexInSlice> wrong(6, slice.places[2]);
+  std::vector<IndexInSlice> wrong(6, slice.positions[2]);
   wrong[0].size = 8;  // the path fits that tree, too
   wrong[1].size = 0;
-  wrong[2].place = 3;
+  wrong[2].leaf_index = 3;
   wrong[3].root[0] ^= 1;
   wrong[4].path[1][0] ^= 1;
   wrong[5].path.pop_back();
@@ -59,7 +61,7 @@ TEST(Slice, VouchesForNoOtherBodyPlaceSizeOrNode) {
 
   const encoding::Signed alone{bodies[2], encoding::sign(node, partial_label, bodies[2])};
   EXPECT_TRUE(is_signed_by(node.public_key(), alone, std::nullopt));
-  EXPECT_FALSE(is_signed_by(node.public_key(), alone, slice.places[2]));
+  EXPECT_FALSE(is_signed_by(node.public_key(), alone, slice.positions[2]));
 }
 
 }  // namespace

@@ -85,7 +85,7 @@ class ProviderFixture : public ::testing::Test {
           return found == people_.end() ? std::nullopt : std::optional(found->second);
         },
         [this](std::string_view text) { return listed_.contains(std::string(text)); });
-    return verifier.judge(token, "the-nonce");
+    return verifier.validate_token(token, "the-nonce");
   }
   std::string code_of(const std::string& token) {
     const auto facts = judge(token);

@@ -24,7 +24,7 @@ using testing::statement_of;
 class CarolsTokens final : public Tokens {
  public:
   explicit CarolsTokens(std::string nonce) : nonce_(std::move(nonce)) {}
-  Result<TokenFacts> judge(std::string_view token, std::string_view nonce) const override {
+  Result<TokenFacts> validate_token(std::string_view token, std::string_view nonce) const override {
     if (nonce != nonce_) return fail(Code::token_nonce, "the nonce differs");
     return TokenFacts{std::string(token), "corp", std::string(token)};
   }

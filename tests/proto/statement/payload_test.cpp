@@ -209,8 +209,8 @@ TEST(RevocationList, IsIssuedWithItsStatementAndLivesAtMostSevenDays) {
   const auto until = [](std::uint64_t next) {
     return spoilt_list([=](json& p) { p["next_update"] = next; });
   };
-  EXPECT_FALSE(until(issued + longest_list_life_s));
-  EXPECT_EQ(until(issued + longest_list_life_s + 1), Code::field_not_allowed);
+  EXPECT_FALSE(until(issued + max_list_lifetime_s));
+  EXPECT_EQ(until(issued + max_list_lifetime_s + 1), Code::field_not_allowed);
   EXPECT_EQ(until(issued), Code::field_not_allowed);
   EXPECT_EQ(spoilt_list([=](json& p) { p["issued"] = issued - 1; }), Code::field_not_allowed);
 }

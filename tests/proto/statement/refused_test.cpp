@@ -102,11 +102,11 @@ TEST(Refused, WindowsAtTheEndOfTimeDoNotWrap) {
 }
 
 TEST(Refused, WindowsLongerThanSevenDays) {
-  EXPECT_FALSE(
-      spoilt_certificate([](auto&, auto& s) { s.not_after = s.not_before + longest_life_s; }));
-  EXPECT_EQ(
-      spoilt_certificate([](auto&, auto& s) { s.not_after = s.not_before + longest_life_s + 1; }),
-      Code::life);
+  EXPECT_FALSE(spoilt_certificate(
+      [](auto&, auto& s) { s.not_after = s.not_before + max_request_lifetime_s; }));
+  EXPECT_EQ(spoilt_certificate(
+                [](auto&, auto& s) { s.not_after = s.not_before + max_request_lifetime_s + 1; }),
+            Code::life);
 }
 
 TEST(Refused, FilesOutsideTheirRules) {
@@ -170,7 +170,9 @@ TEST(RefusedInOrder, TheWholeLayoutComesBeforeAnyField) {
 }
 
 TEST(RefusedInOrder, FormsComeBeforeLifeAndLifeBeforeWhatIsNeverAllowed) {
-  const auto make_long = [](Statement& s) { s.not_after = s.not_before + longest_life_s + 1; };
+  const auto make_long = [](Statement& s) {
+    s.not_after = s.not_before + max_request_lifetime_s + 1;
+  };
   EXPECT_EQ(spoilt_certificate([&](auto& c, auto& s) {
               make_long(s);
               c.principals = {"alice", "alice"};

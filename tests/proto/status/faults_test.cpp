@@ -52,7 +52,7 @@ TEST(Faults, TheCauseStandsFirstAndOnceWithAllItsNodes) {
       overview.nodes[2].faults = {{wire::FaultCode::disk_unwritable, "", "its disk is full", true}};
   const std::vector<Problem> found = problems_of(overview);
   ASSERT_EQ(found.size(), 2u);
-  EXPECT_EQ(found[0].words, "alpha, charlie: its disk is full");
+  EXPECT_EQ(found[0].message, "alpha, charlie: its disk is full");
   EXPECT_THAT(page(overview), HasSubstr("<li class=\"bad\">alpha, charlie: its disk is full"));
   EXPECT_THAT(metrics(overview), HasSubstr("{node=\"charlie\",code=\"disk_unwritable\""));
 }

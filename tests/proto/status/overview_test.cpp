@@ -25,9 +25,9 @@ TEST(Problems, ARootThatCannotSignStandsAboveANodeThatDoesNotAnswer) {
   const std::vector<Problem> found = problems_of(overview);
   ASSERT_THAT(found, SizeIs(2));
   EXPECT_EQ(found[0].weight, Weight::broken);
-  EXPECT_EQ(found[0].words, "root files can't sign: 1 more node is needed");
+  EXPECT_EQ(found[0].message, "root files can't sign: 1 more node is needed");
   EXPECT_EQ(found[1].weight, Weight::worn);
-  EXPECT_EQ(found[1].words, "alpha does not answer: connection refused");
+  EXPECT_EQ(found[1].message, "alpha does not answer: connection refused");
 }
 
 TEST(Problems, ARootWithoutASpareNodeIsNamed) {
@@ -36,7 +36,7 @@ TEST(Problems, ARootWithoutASpareNodeIsNamed) {
   const std::vector<Problem> found = problems_of(overview);
   ASSERT_THAT(found, SizeIs(1));
   EXPECT_EQ(found[0].weight, Weight::worn);
-  EXPECT_THAT(found[0].words, HasSubstr("root files has no spare node"));
+  EXPECT_THAT(found[0].message, HasSubstr("root files has no spare node"));
 }
 
 void stop(Overview& overview, std::size_t index) {
@@ -57,7 +57,7 @@ TEST(Problems, AStoppedNodeIsOneLineThatBeginsWithTheCause) {
   const std::vector<Problem> found = problems_of(overview);
   ASSERT_THAT(found, SizeIs(1));
   EXPECT_EQ(found[0].weight, Weight::broken);
-  EXPECT_EQ(found[0].words,
+  EXPECT_EQ(found[0].message,
             "charlie does not answer: connection refused. So root trust can't sign: 1 more node is "
             "needed; roots files, tls have no spare node");
 }
@@ -66,7 +66,7 @@ TEST(Problems, ARevocationListIsNamedBeforeItClosesTheDoorAndAfter) {
   Overview overview = a_quorum();
   overview.documents.back().until_s = noon_ms / 1000 + 3600;
   ASSERT_THAT(problems_of(overview), SizeIs(1));
-  EXPECT_EQ(problems_of(overview)[0].words,
+  EXPECT_EQ(problems_of(overview)[0].message,
             "revocation list 7 is out of date in 1 h; then nobody is let in");
   overview.documents.back().until_s = noon_ms / 1000;  // the very second
   ASSERT_THAT(problems_of(overview), SizeIs(1));
@@ -80,7 +80,7 @@ TEST(Problems, ARewrittenLedgerIsTheWorstThatANodeCanShow) {
   const std::vector<Problem> found = problems_of(overview);
   ASSERT_THAT(found, SizeIs(1));
   EXPECT_EQ(found[0].weight, Weight::broken);
-  EXPECT_THAT(found[0].words, HasSubstr("charlie was cut or rewritten"));
+  EXPECT_THAT(found[0].message, HasSubstr("charlie was cut or rewritten"));
 }
 
 TEST(Problems, ANodeSaysOfItselfThatItLostAShare) {
@@ -88,7 +88,7 @@ TEST(Problems, ANodeSaysOfItselfThatItLostAShare) {
   overview.roots = {{"files", "file", 2, 3, std::nullopt, {{"alpha", "share_missing"}}}};
   const std::vector<Problem> found = problems_of(overview);
   ASSERT_THAT(found, SizeIs(1));
-  EXPECT_EQ(found[0].words, "root files: share_missing");
+  EXPECT_EQ(found[0].message, "root files: share_missing");
 }
 
 TEST(Spans, AreShortAndNeverInTwoUnitsThatAreFarApart) {

@@ -27,7 +27,7 @@ TEST(MetricsBeforePromtool, SatisfyPrometheusOwnLinter) {
   overview.tally.count({noon_ms, Outcome::allowed, "", "files"}, 250);
   overview.tally.count({noon_ms, Outcome::refused, "rule_unmet", "files"}, 90);
   overview.roots.push_back({"own", "file", 2, 3, std::nullopt, {}});
-  overview.roots.back().life.reshares_left = 12;
+  overview.roots.back().lifecycle.reshares_left = 12;
   overview.nodes.front().faults = {{wire::FaultCode::no_profile, "own", "no profile", true}};
   overview.waiting = {{"0123abcd", "a file", noon_ms / 1000 + 60, noon_ms / 1000}};
   overview.connections = Connections{2, 1, 9, 3, 4};

@@ -20,18 +20,18 @@ Overview node_in_state(const std::string& state, std::uint64_t forgotten_epoch =
               "",
               {{"files", "file", {7, 2, {}}, {}, {}}},
               OpenEnum<wire::RootState>::from_text(state)};
-  self.life.not_before = now_s - 30 * 86'400;
-  self.life.forgotten_epoch = forgotten_epoch;
+  self.lifecycle.not_before = now_s - 30 * 86'400;
+  self.lifecycle.forgotten_epoch = forgotten_epoch;
   self.refresh_every_s = 7 * 86'400;
   Overview overview = testing::a_quorum();
-  overview.roots = {{"files", "file", 2, 3, std::nullopt, {}, life_of(self, now_s)}};
+  overview.roots = {{"files", "file", 2, 3, std::nullopt, {}, compute_lifecycle(self, now_s)}};
   if (state != "active") overview.roots[0].missing = {{"alpha", state}};
   return overview;
 }
 
 TEST(RootLifecycle, OldSharesAreAProblemAndAMetric) {
   const Overview overview = node_in_state("active");
-  EXPECT_THAT(problems_of(overview).at(0).words, HasSubstr("shares are 30 days old"));
+  EXPECT_THAT(problems_of(overview).at(0).message, HasSubstr("shares are 30 days old"));
   EXPECT_THAT(metrics(overview),
               HasSubstr("quorate_root_shares_timestamp_seconds{root=\"files\"} 1764676800"));
   EXPECT_THAT(metrics(overview),
@@ -51,7 +51,7 @@ TEST(RootLifecycle, RemovedAndRetiredGiveNoAlertAnythingToFireOn) {
 TEST(RootLifecycle, AForgottenEpochComesBeforeEverythingElse) {
   Overview overview = node_in_state("rolled_back", 9);
   overview.disk_problem = "the disk is full";
-  EXPECT_THAT(problems_of(overview).at(0).words, HasSubstr("DOES NOT REMEMBER"));
+  EXPECT_THAT(problems_of(overview).at(0).message, HasSubstr("DOES NOT REMEMBER"));
   EXPECT_THAT(page(overview), HasSubstr("database: `quorate root repair files --lost alpha`"));
   EXPECT_THAT(metrics(overview), HasSubstr("code=\"forgotten_epoch\",node=\"alpha\"} 1"));
 }

@@ -26,7 +26,7 @@ TEST(HealthOnTheWire, IsLeftOutForOlderClients) {
 TEST(HealthOnTheWire, BringsNothingThatCouldDriveATerminalOrForgeALabel) {
   v1::Health message = a_full_disk();
   message.mutable_faults(0)->set_words("\x1b[2J");
-  EXPECT_EQ(decode(message).value().faults.at(0).words, "\\x1b[2J");
+  EXPECT_EQ(decode(message).value().faults.at(0).message, "\\x1b[2J");
   message.mutable_faults(0)->set_code("a\"} 1");
   EXPECT_EQ(decode(message).error().code, Code::malformed);
 

@@ -244,7 +244,7 @@ class Init {
     const auto find = [&](const attestation::Site& site,
                           bool is_for_browsers) -> CommandResult<Done> {
       for (const attest::Offer& offer :
-           attest::offers_for(found.said, is_for_browsers ? setup_.name : site.url)) {
+           attest::offers_for(found.node_constraints, is_for_browsers ? setup_.name : site.url)) {
         const rpc::AccessProfile& profile = offer.profile;
         const bool fits = is_for_browsers ? profile.client_id == setup_.client_id &&
                                                 profile.client_url == setup_.issuer_url

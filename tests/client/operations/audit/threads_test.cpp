@@ -38,7 +38,7 @@ class IndexingWhilePulling : public ::testing::Test {
     }
     const auto pulled = testing::pull_all(alpha, appended);
     ASSERT_TRUE(replica.append(testing::new_leaves(pulled.leaves, alpha.texts)).has_value());
-    appended = pulled.pull.held();
+    appended = pulled.pull.position();
   }
   void keep() { ASSERT_TRUE(replica.keep(appended, 1).has_value()); }
 
@@ -150,7 +150,7 @@ TEST(VerifyingInParallel, ComparesMoreLedgersThanThereAreThreads) {
         audit::LedgerCopy::open(folder / "audit", ledger.node().name).value();
     const auto pulled = testing::pull_all(ledger, {});
     ASSERT_TRUE(replica.append(testing::new_leaves(pulled.leaves, pulled.texts)).has_value());
-    ASSERT_TRUE(replica.keep(pulled.pull.held(), noon_ms / 1000 + 86'400).has_value());
+    ASSERT_TRUE(replica.keep(pulled.pull.position(), noon_ms / 1000 + 86'400).has_value());
     ASSERT_TRUE(index::Index::open(replica).has_value());
   }
 

@@ -298,7 +298,7 @@ TEST_F(FaultTest, ATokenWithoutGcmSealsWithCbc) {
   faults().hides_gcm = true;
   const auto keys = init_token_keys(token_, {folder_ / "pin"}, entropy_, with_faults);
   ASSERT_TRUE(keys) << keys.error().message;
-  EXPECT_EQ(keys->sealing.way, WrapVariant::cbc);
+  EXPECT_EQ(keys->sealing.wrap_variant, WrapVariant::cbc);
   Config config = with_shim();
   config.sealing = keys->sealing;
   const auto backend = opened(config);

@@ -42,7 +42,7 @@ class MakersTest : public TokenTest {
 struct Device {
   Maker maker;
   std::optional<WrapMode> wished;
-  WrapVariant way;
+  WrapVariant wrap_variant;
 };
 
 class EachDevice : public MakersTest, public ::testing::WithParamInterface<Device> {};
@@ -51,7 +51,7 @@ TEST_P(EachDevice, OpensAfterARestartWhatItSealed) {
   set_maker(GetParam().maker);
   const auto keys = init({GetParam().wished, {}});
   ASSERT_TRUE(keys) << keys.error().message;
-  EXPECT_EQ(keys->sealing.way, GetParam().way) << keys->passed_over;
+  EXPECT_EQ(keys->sealing.wrap_variant, GetParam().wrap_variant) << keys->passed_over;
   const Sealing stored = decode_sealing(encode(keys->sealing)).value();
   Bytes blob;
   {
@@ -145,7 +145,7 @@ TEST_F(MakersTest, WhereATokenMakesNoKeysSharesAreSealedUnderTheExistingOne) {
   set_maker(Maker::tpm);
   const auto keys = init({std::nullopt, "quorate-seal"});
   ASSERT_TRUE(keys) << keys.error().message;
-  EXPECT_EQ(keys->sealing.way, WrapVariant::cbc);
+  EXPECT_EQ(keys->sealing.wrap_variant, WrapVariant::cbc);
   EXPECT_THAT(keys->note, HasSubstr("node.db"));
   const auto node = backend(decode_sealing(encode(keys->sealing)).value());
   ASSERT_TRUE(reaches(*node, State::ready));

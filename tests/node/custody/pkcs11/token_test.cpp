@@ -16,7 +16,7 @@ using ::testing::HasSubstr;
 
 TEST_F(TokenTest, OpensAfterARestartWhatItSealed) {
   const Config config = initialized();
-  EXPECT_EQ(config.sealing.way, WrapVariant::gcm);
+  EXPECT_EQ(config.sealing.wrap_variant, WrapVariant::gcm);
   Bytes blob;
   {
     const auto backend = opened(config);
@@ -33,7 +33,7 @@ TEST_F(TokenTest, OpensAfterARestartWhatItSealed) {
 
 TEST_F(TokenTest, DoesNotOpenInAnotherModeThanAtInit) {
   Config config = initialized();
-  config.sealing.way = WrapVariant::cbc;
+  config.sealing.wrap_variant = WrapVariant::cbc;
   const auto backend = opened(config);
   EXPECT_TRUE(reaches(*backend, State::suspect));
 }

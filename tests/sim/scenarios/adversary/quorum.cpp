@@ -152,9 +152,9 @@ void Quorum::inspect(const std::vector<signing::NodeReport>& reports) {
   for (std::string& found : unfounded(reports)) violations.push_back("P6: " + found);
   for (const signing::NodeReport& report : reports) {
     if (is_malicious(report.name)) {
-      conducts.insert(report.conduct);
-    } else if (report.conduct == signing::SignerStatus::lied ||
-               report.conduct == signing::SignerStatus::malformed) {
+      conducts.insert(report.status);
+    } else if (report.status == signing::SignerStatus::lied ||
+               report.status == signing::SignerStatus::malformed) {
       violations.push_back("P6: " + signing::text(report));
     }
   }

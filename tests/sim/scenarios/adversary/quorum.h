@@ -31,7 +31,7 @@ class Quorum final : public Witness {
   ceremony::Plan plan(const std::string& root = "files");
   // Leads a ceremony and waits for its end. Nothing: it broke off, and `broken` says why.
   std::optional<ceremony::EpochRecord> create(const ceremony::Plan& plan,
-                                              ceremony::Begin how = ceremony::Begin::anew);
+                                              ceremony::Begin how = ceremony::Begin::from_scratch);
   // A request that everybody approves, not yet made.
   Request wanted(const ceremony::EpochRecord& root, std::size_t approvers = 0);
   // One that nobody may approve.

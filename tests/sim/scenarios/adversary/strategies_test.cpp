@@ -146,7 +146,7 @@ TEST_P(Breaches, EndWithARootOrWithTheNameOfWhoBrokeIt) {
     const bool is_malicious = member.member == liar;
     const auto expected = GetParam().end == End::guilty ? ceremony::ParticipantStatus::guilty
                                                         : ceremony::ParticipantStatus::silent;
-    EXPECT_EQ(member.conduct == expected, is_malicious) << ceremony::text(member);
+    EXPECT_EQ(member.status == expected, is_malicious) << ceremony::text(member);
   }
   if (GetParam().end == End::guilty) {
     EXPECT_EQ(convicted(quorum.proposal, quorum.broken->evidence), std::set{liar});
