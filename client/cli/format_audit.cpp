@@ -9,7 +9,7 @@
 #include "platform/text/utf8.h"
 #include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
-#include "proto/status/root_life.h"
+#include "proto/status/root_lifecycle.h"
 
 namespace quorate::cli {
 namespace {

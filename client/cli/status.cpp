@@ -7,7 +7,7 @@
 #include "client/cli/format_status.h"
 #include "client/home/files.h"
 #include "client/home/home.h"
-#include "client/operations/roots/survey.h"
+#include "client/operations/roots/quorum_snapshot.h"
 #include "client/rpc/node_connections.h"
 #include "client/status/report.h"
 #include "crypto/base/hex.h"

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "client/gateway/judge.h"
+#include "client/gateway/authorizer.h"
 #include "client/gateway/question.h"
 #include "platform/http/message.h"
 

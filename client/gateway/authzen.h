@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "client/gateway/judge.h"
+#include "client/gateway/authorizer.h"
 #include "client/gateway/question.h"
 #include "platform/http/message.h"
 

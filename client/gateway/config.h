@@ -25,7 +25,7 @@
 //   url = "https://git.example.com"
 //   bearer = true
 //
-//   [ssh]                                for sshd: see judge.cpp
+//   [ssh]                                for sshd: see authorizer.cpp
 //   roots = ["ssh-ed25519 AAAA…"]        whose certificates need an attestation beside them
 //   resource = "ssh/bastion"             and after it the account: ssh/bastion/root
 //   action = "login"

@@ -11,13 +11,13 @@
 //   /access/v1/evaluation     OpenID AuthZEN: subject, action, resource as JSON; many of them, and
 //                             what AuthZEN has besides: authzen.h
 //   /v1/decision              own programs: `resource` and `action` as JSON
-//   /v1/ssh/principals        sshd: whether a certificate may log in (judge.cpp)
+//   /v1/ssh/principals        sshd: whether a certificate may log in (authorizer.cpp)
 // For people, whose requests the proxy passes on as they are, with everything else under /quorate/:
 //   /quorate/challenge        POST: a text to sign with an SSH key, or to put into `nonce`
 //   /quorate/attestation      POST an envelope once, and show the session's secret from then on
 //   /quorate/token            the same for an envelope whose audience is this site; it counts only
 //                             here
-//   /quorate/certificate      POST an SSH certificate's line and the envelope for it (judge.cpp)
+//   /quorate/certificate      POST an SSH certificate's line and the envelope for it (authorizer.cpp)
 //
 // What the person shows comes in headers, which a proxy passes on; programs may put it into their
 // JSON, under the names in brackets:

@@ -18,7 +18,7 @@ quorate_module(client/operations
        revocation/renew_crls.cpp revocation/krl.cpp revocation/revoke.cpp revocation/revocation_entries.cpp
        revocation/revocation_root.cpp revocation/revocation_targets.cpp roots/accept.cpp
        roots/certify.cpp roots/create.cpp roots/dealing.cpp roots/reshare.cpp roots/import.cpp roots/lead_ceremony.cpp
-       roots/open_ceremonies.cpp roots/refresh.cpp roots/replace_nodes.cpp roots/retire.cpp roots/survey.cpp
+       roots/open_ceremonies.cpp roots/refresh.cpp roots/replace_nodes.cpp roots/retire.cpp roots/quorum_snapshot.cpp
        roots/succession.cpp roots/trust_file.cpp setup/alerts.cpp setup/renewal.cpp setup/usual_roots.cpp
   COLD changes/change_session.cpp changes/enroll.cpp changes/joint_requests.cpp changes/link.cpp changes/shared_people.cpp
        changes/shared_policy.cpp changes/token.cpp doctor/following.cpp setup/machine.cpp setup/new_quorum.cpp

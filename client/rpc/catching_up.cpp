@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "client/rpc/answer.h"
-#include "client/rpc/roster_keeper.h"
+#include "client/rpc/roster_updater.h"
 #include "proto/wire/convert.h"
 
 namespace quorate::rpc {

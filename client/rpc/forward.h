@@ -24,7 +24,7 @@ namespace quorate::rpc {
 class Connection;       // connection.h
 class Link;             // node_connections.h
 class NodeConnections;  // node_connections.h
-class RosterUpdater;    // roster_keeper.h
+class RosterUpdater;    // roster_updater.h
 struct Question;        // round.h
 struct UpdatedRoots;    // catching_up.h
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "client/rpc/connection.h"
-#include "client/rpc/roster_keeper.h"
+#include "client/rpc/roster_updater.h"
 #include "crypto/base/invariant.h"
 #include "platform/os/clock.h"
 #include "proto/io/tls_pinning.h"

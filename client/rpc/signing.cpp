@@ -4,7 +4,7 @@
 
 #include "client/rpc/answer.h"
 #include "client/rpc/catching_up.h"
-#include "client/rpc/roster_keeper.h"
+#include "client/rpc/roster_updater.h"
 
 namespace quorate::rpc {
 namespace {

@@ -12,7 +12,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "proto/encoding/protocol.h"
-#include "proto/status/root_life.h"
+#include "proto/status/root_lifecycle.h"
 
 namespace quorate::status {
 namespace {

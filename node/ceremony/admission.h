@@ -16,7 +16,7 @@
 
 #include "node/ceremony/held_root.h"
 #include "node/config/config.h"
-#include "node/revocation/held_trust.h"
+#include "node/revocation/trust_store.h"
 #include "node/store/ceremonies.h"
 #include "proto/ceremony/proposal.h"
 

@@ -3,7 +3,7 @@
 #include "crypto/base/hex.h"
 #include "node/cli/commands.h"
 #include "node/cli/owner.h"
-#include "node/revocation/held_trust.h"
+#include "node/revocation/trust_store.h"
 #include "node/server/directory.h"
 #include "node/store/store.h"
 #include "proto/ceremony/epoch_record.h"

@@ -11,7 +11,7 @@
 
 #include "node/acme/challenge_validation.h"
 #include "node/core/clients.h"
-#include "node/core/judge.h"
+#include "node/core/request_validator.h"
 
 namespace quorate::node {
 

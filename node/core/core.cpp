@@ -5,7 +5,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/probe.h"
 #include "node/core/planted.h"
-#include "node/core/sharing.h"
+#include "node/core/replica_sync.h"
 #include "node/ledger/migration.h"
 #include "proto/ledger/checkpoint.h"
 #include "proto/statement/release.h"

@@ -11,14 +11,14 @@
 // The central invariant is that when `handle()` returns a partial signature, the approving verdict
 // is already durable, and appears in the ledger that its receipt refers to. Signing requests that
 // are passed in together are batched to share one disk sync. An audit of that path should start at
-// signing.h, and continue with judge.h and verdict_writer.h.
+// signing.h, and continue with request_validator.h and verdict_writer.h.
 //
 // The core routes each call to a component, and owns the state that the components share. The
 // member list at the end of the class shows what each component can access. The class is not
 // thread-safe.
 //
 // If several processes (replicas) share one database, each has its own core, and every method that
-// needs the database runs under the database server's lock. See sharing.h.
+// needs the database runs under the database server's lock. See replica_sync.h.
 
 #pragma once
 
@@ -29,7 +29,7 @@
 #include <vector>
 
 #include "node/core/audit.h"
-#include "node/core/ceremony_asks.h"
+#include "node/core/ceremony_calls.h"
 #include "node/core/describe.h"
 #include "node/core/signing.h"
 
@@ -169,7 +169,7 @@ class Core {
   Status stop(const Now& now);
 
  private:
-  class ReplicaSync;  // replica sync, defined in sharing.h
+  class ReplicaSync;  // replica sync, defined in replica_sync.h
 
   Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger,
        revocation::TrustStore trust_store, std::uint64_t latest_ms);

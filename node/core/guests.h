@@ -17,7 +17,7 @@
 #include "crypto/base/bytes.h"
 #include "crypto/ed25519/point.h"
 #include "node/core/clients.h"
-#include "node/core/judge.h"
+#include "node/core/request_validator.h"
 #include "platform/containers/rate_limiter.h"
 #include "proto/ceremony/signing_session.h"
 

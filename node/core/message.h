@@ -18,7 +18,7 @@
 #include "node/ceremony/ceremonies.h"
 #include "node/ceremony/handovers.h"
 #include "node/policy/policy.h"
-#include "node/revocation/held_trust.h"
+#include "node/revocation/trust_store.h"
 #include "proto/ceremony/retirement.h"
 #include "proto/ceremony/signing_session.h"
 #include "proto/ceremony/transcript.h"

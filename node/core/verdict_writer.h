@@ -8,7 +8,7 @@
 
 #pragma once
 
-#include "node/core/judge.h"
+#include "node/core/request_validator.h"
 
 namespace quorate::node {
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "crypto/base/plant.h"
-#include "node/replication/turns.h"
+#include "node/replication/locked_transactions.h"
 
 #if QUORATE_PLANT
 namespace quorate::replication {

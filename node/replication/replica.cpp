@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "node/replication/turns.h"
+#include "node/replication/locked_transactions.h"
 
 namespace quorate::replication {
 

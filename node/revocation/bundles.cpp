@@ -5,8 +5,8 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
-#include "node/revocation/held_trust.h"
 #include "node/revocation/rows.h"
+#include "node/revocation/trust_store.h"
 #include "node/revocation/verify.h"
 #include "proto/statement/access_payload.h"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "crypto/base/hex.h"
-#include "node/revocation/held_trust.h"
 #include "node/revocation/list_index.h"
+#include "node/revocation/trust_store.h"
 #include "proto/encoding/layout.h"
 #include "proto/encoding/sha256.h"
 #include "proto/statement/build_krl.h"

@@ -5,8 +5,8 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
-#include "node/revocation/held_trust.h"
 #include "node/revocation/list_index.h"
+#include "node/revocation/trust_store.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/x509.h"
 

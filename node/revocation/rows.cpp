@@ -1,6 +1,6 @@
 #include "node/revocation/rows.h"
 
-#include "node/revocation/held_trust.h"
+#include "node/revocation/trust_store.h"
 #include "node/store/tables.h"
 #include "proto/encoding/layout.h"
 

@@ -7,7 +7,7 @@
 #include "proto/ledger/checkpoint.h"
 #include "proto/ledger/receipt.h"
 #include "proto/statement/statement.h"
-#include "proto/status/root_life.h"
+#include "proto/status/root_lifecycle.h"
 
 namespace quorate::node {
 namespace {

@@ -114,7 +114,7 @@ struct Issued {
   std::uint64_t until_s;
 };
 
-// Where a root stands between its first ceremony and its retirement: root_life.h.
+// Where a root stands between its first ceremony and its retirement: root_lifecycle.h.
 struct Lifecycle {
   // All but the first are what people decided, and no failure. `removed`: of a node's own share.
   enum class State : std::uint8_t { active, drill, retiring, retired, removed };

@@ -11,7 +11,7 @@
 #include "node/ledger/aging.h"
 #include "node/ledger/journal.h"
 #include "node/ledger/stored_verdicts.h"
-#include "node/revocation/held_trust.h"
+#include "node/revocation/trust_store.h"
 #include "node/store/store.h"
 #include "proto/ledger/checkpoint.h"
 #include "proto/statement/statement.h"

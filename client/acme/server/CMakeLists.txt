@@ -1,6 +1,6 @@
 # quorate-acme: sockets, threads and clocks around the ACME front end. Decides nothing.
 quorate_module(client/acme/server
-  SOURCES front_end.cpp home_keeper.cpp own_certificate.cpp quorum_links.cpp check.cpp commands.cpp init.cpp
+  SOURCES front_end.cpp home_refresher.cpp own_certificate.cpp quorum_links.cpp check.cpp commands.cpp init.cpp
   PUBLIC quorate::client_acme quorate::client_keys quorate::client_operations quorate::client_rpc quorate::client_status
          quorate::crypto_base quorate::platform_net quorate::proto_x509 Boost::headers
   PRIVATE quorate::client_ceremony quorate::client_home quorate::platform_cli quorate::platform_os quorate::platform_text

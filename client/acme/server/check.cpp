@@ -5,7 +5,7 @@
 
 #include "client/acme/server/commands.h"
 #include "client/operations/base/client.h"
-#include "client/rpc/acme_asks.h"
+#include "client/rpc/acme_calls.h"
 #include "client/rpc/node_connections.h"
 #include "crypto/base/printable.h"
 #include "crypto/base/refusal_class.h"

@@ -9,8 +9,8 @@
 #include <map>
 #include <memory>
 
-#include "client/acme/server/home_keeper.h"
-#include "client/rpc/acme_asks.h"
+#include "client/acme/server/home_refresher.h"
+#include "client/rpc/acme_calls.h"
 #include "client/rpc/signing.h"
 
 namespace quorate::front_end {

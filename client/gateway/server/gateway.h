@@ -25,8 +25,8 @@
 #include <thread>
 #include <vector>
 
+#include "client/gateway/authorizer.h"
 #include "client/gateway/authzen.h"
-#include "client/gateway/judge.h"
 #include "platform/net/server.h"
 
 namespace quorate::gateway {

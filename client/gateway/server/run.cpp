@@ -18,8 +18,8 @@
 #include <string>
 #include <system_error>
 
+#include "client/gateway/authorizer.h"
 #include "client/gateway/config.h"
-#include "client/gateway/judge.h"
 #include "client/gateway/server/gateway.h"
 #include "client/gateway/server/grants.h"
 #include "client/gateway/server/login_pages.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "client/operations/revocation/revocation_root.h"
-#include "client/operations/roots/survey.h"
+#include "client/operations/roots/quorum_snapshot.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/statement/x509.h"
 

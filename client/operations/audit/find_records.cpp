@@ -5,7 +5,7 @@
 #include "client/home/files.h"
 #include "client/operations/audit/verify_ledgers.h"
 #include "client/operations/base/validity.h"
-#include "client/rpc/asks.h"
+#include "client/rpc/single_calls.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/containers/external_sort.h"

@@ -5,7 +5,7 @@
 #include "client/operations/base/successor.h"
 #include "client/rpc/catching_up.h"
 #include "client/rpc/node_connections.h"
-#include "client/rpc/roster_keeper.h"
+#include "client/rpc/roster_updater.h"
 #include "client/status/report.h"
 #include "crypto/base/system_entropy.h"
 #include "platform/os/clock.h"

@@ -17,9 +17,9 @@
 #include "client/home/known_roots.h"
 #include "client/home/roster.h"
 #include "client/operations/base/error.h"
-#include "client/rpc/asks.h"
 #include "client/rpc/description.h"
 #include "client/rpc/forward.h"
+#include "client/rpc/single_calls.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::operations {

@@ -5,7 +5,7 @@
 #include "client/home/quorum_link.h"
 #include "client/home/roster_updates.h"
 #include "client/rpc/node_connections.h"
-#include "client/rpc/roster_keeper.h"
+#include "client/rpc/roster_updater.h"
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
 #include "proto/encoding/layout.h"

@@ -4,8 +4,8 @@
 
 #include "client/keys/certificate_files.h"
 #include "client/operations/certificates/x509_root.h"
-#include "client/rpc/asks.h"
 #include "client/rpc/node_connections.h"
+#include "client/rpc/single_calls.h"
 #include "platform/os/open_file.h"
 #include "platform/text/display.h"
 #include "platform/text/strings.h"

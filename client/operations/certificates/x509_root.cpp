@@ -4,8 +4,8 @@
 
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_chain.h"
-#include "client/rpc/asks.h"
 #include "client/rpc/node_connections.h"
+#include "client/rpc/single_calls.h"
 #include "proto/statement/statement.h"
 #include "proto/x509/read_certificate_and_crl.h"
 

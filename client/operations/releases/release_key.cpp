@@ -2,7 +2,7 @@
 
 #include "client/home/files.h"
 #include "client/keys/key_file.h"
-#include "client/rpc/asks.h"
+#include "client/rpc/single_calls.h"
 #include "platform/text/display.h"
 #include "platform/text/utf8.h"
 #include "proto/statement/release.h"

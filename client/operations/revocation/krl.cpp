@@ -5,7 +5,7 @@
 #include "client/operations/base/validity.h"
 #include "client/operations/dev/process.h"
 #include "client/operations/revocation/revocation_root.h"
-#include "client/operations/roots/survey.h"
+#include "client/operations/roots/quorum_snapshot.h"
 #include "client/operations/signing/crl_and_krl_files.h"
 #include "client/operations/trust/follow_trust.h"
 #include "client/operations/trust/propose_bundle.h"

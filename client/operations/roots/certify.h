@@ -5,7 +5,7 @@
 
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/roots/lead_ceremony.h"
-#include "client/operations/roots/survey.h"
+#include "client/operations/roots/quorum_snapshot.h"
 
 namespace quorate::operations {
 

@@ -8,7 +8,7 @@
 #include "client/ceremony/dealer.h"
 #include "client/keys/key_file.h"
 #include "client/operations/roots/create.h"
-#include "client/operations/roots/survey.h"
+#include "client/operations/roots/quorum_snapshot.h"
 
 namespace quorate::operations {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "client/operations/base/client.h"
-#include "client/operations/roots/survey.h"
+#include "client/operations/roots/quorum_snapshot.h"
 #include "client/operations/signing/request_signature.h"
 #include "client/rpc/leading.h"
 #include "proto/ceremony/format.h"

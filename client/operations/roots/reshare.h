@@ -4,7 +4,7 @@
 #pragma once
 
 #include "client/operations/roots/lead_ceremony.h"
-#include "client/operations/roots/survey.h"
+#include "client/operations/roots/quorum_snapshot.h"
 
 namespace quorate::operations {
 

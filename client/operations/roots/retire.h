@@ -6,7 +6,7 @@
 #include <set>
 
 #include "client/operations/roots/lead_ceremony.h"
-#include "client/operations/roots/survey.h"
+#include "client/operations/roots/quorum_snapshot.h"
 
 namespace quorate::operations {
 

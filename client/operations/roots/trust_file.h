@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "client/operations/roots/survey.h"
+#include "client/operations/roots/quorum_snapshot.h"
 
 namespace quorate::operations {
 

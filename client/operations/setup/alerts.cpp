@@ -4,7 +4,7 @@
 #include <map>
 
 #include "alert_rules.h"
-#include "client/operations/roots/survey.h"
+#include "client/operations/roots/quorum_snapshot.h"
 #include "client/operations/setup/renewal.h"
 #include "crypto/base/printable.h"
 

@@ -4,7 +4,7 @@
 
 #include "client/operations/revocation/krl.h"
 #include "client/operations/revocation/revoke.h"
-#include "client/operations/roots/survey.h"
+#include "client/operations/roots/quorum_snapshot.h"
 #include "client/operations/trust/propose_bundle.h"
 #include "platform/text/display.h"
 

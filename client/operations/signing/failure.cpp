@@ -4,8 +4,8 @@
 #include <array>
 
 #include "client/home/blames.h"
-#include "client/rpc/asks.h"
 #include "client/rpc/node_connections.h"
+#include "client/rpc/single_calls.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/refusal_class.h"
 #include "platform/text/display.h"

@@ -9,7 +9,7 @@
 
 #include "client/operations/base/client.h"
 #include "client/operations/signing/job.h"
-#include "client/rpc/asks.h"
+#include "client/rpc/single_calls.h"
 #include "client/signing/pending_requests.h"
 #include "client/signing/signer_pool.h"
 #include "proto/statement/request.h"

@@ -4,7 +4,7 @@
 
 #include "client/operations/signing/failure.h"
 #include "client/operations/signing/request_signature.h"
-#include "client/rpc/asks.h"
+#include "client/rpc/single_calls.h"
 #include "crypto/base/printable.h"
 #include "proto/encoding/protocol.h"
 #include "proto/statement/kinds.h"

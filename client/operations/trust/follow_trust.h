@@ -9,7 +9,7 @@
 #include "client/operations/base/client.h"
 #include "client/operations/signing/request_signature.h"
 #include "client/revocation/list_exchange.h"
-#include "client/rpc/asks.h"
+#include "client/rpc/single_calls.h"
 
 namespace quorate::operations {
 

@@ -5,8 +5,8 @@
 
 #include "client/operations/trust/follow_trust.h"
 #include "client/revocation/next_bundle.h"
-#include "client/rpc/asks.h"
 #include "client/rpc/node_connections.h"
+#include "client/rpc/single_calls.h"
 #include "crypto/base/hex.h"
 #include "platform/text/display.h"
 #include "platform/text/strings.h"

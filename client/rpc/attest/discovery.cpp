@@ -6,7 +6,7 @@
 
 #include "client/home/roster_updates.h"
 #include "client/rpc/catching_up.h"
-#include "client/rpc/roster_keeper.h"
+#include "client/rpc/roster_updater.h"
 #include "client/rpc/round.h"
 #include "platform/text/strings.h"
 #include "proto/statement/statement.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <deque>
 
-#include "client/rpc/asks.h"
 #include "client/rpc/catching_up.h"
+#include "client/rpc/single_calls.h"
 #include "node/core/codec.h"
 
 namespace quorate::sim {

@@ -6,7 +6,7 @@
 #include "client/ceremony/handover.h"
 #include "client/ceremony/proposal.h"
 #include "client/rpc/answer.h"
-#include "node/revocation/held_trust.h"
+#include "node/revocation/trust_store.h"
 #include "proto/ceremony/handover.h"
 #include "proto/x509/subject.h"
 

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "client/gateway/answer.h"
-#include "client/gateway/judge.h"
+#include "client/gateway/authorizer.h"
 #include "proto/attestation/dsse_envelope.h"
 #include "proto/ssh/armour.h"
 #include "tests/client/gateway/alices_certificate.h"

@@ -3,10 +3,10 @@
 #include <gtest/gtest.h>
 
 #include "client/ceremony/proposal.h"
-#include "client/rpc/asks.h"
 #include "client/rpc/description.h"
 #include "client/rpc/leading.h"
 #include "client/rpc/show_request.h"
+#include "client/rpc/single_calls.h"
 #include "proto/statement/access_payload.h"
 #include "proto/statement/request.h"
 #include "proto/statement/statement.h"

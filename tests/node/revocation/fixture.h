@@ -13,7 +13,7 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/ed25519/signing_key.h"
-#include "node/revocation/held_trust.h"
+#include "node/revocation/trust_store.h"
 #include "tests/support/result.h"
 #include "tests/support/temporary_folder.h"
 

@@ -1,4 +1,4 @@
-#include "proto/status/root_life.h"
+#include "proto/status/root_lifecycle.h"
 
 #include <gmock/gmock.h>
 

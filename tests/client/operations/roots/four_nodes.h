@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "client/operations/roots/survey.h"
+#include "client/operations/roots/quorum_snapshot.h"
 #include "tests/support/dealer.h"
 
 namespace quorate::operations {

@@ -1,4 +1,4 @@
-#include "node/core/ceremony_asks.h"
+#include "node/core/ceremony_calls.h"
 
 namespace quorate::node {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "crypto/base/plant.h"
-#include "node/core/judge.h"
+#include "node/core/request_validator.h"
 #include "platform/text/utf8.h"
 #include "proto/statement/x509.h"
 #include "proto/x509/read_certificate_and_crl.h"

@@ -10,7 +10,7 @@
 //   present.
 //
 // Two kinds of statement are authorized without a profile: a root's own certificate
-// (judge_administrators.cpp) and a signed change (judge_operators.cpp).
+// (administrator_checks.cpp) and a signed change (operator_checks.cpp).
 //
 // Validation writes nothing to the database. `VerdictWriter` persists the result.
 
@@ -189,7 +189,7 @@ class RequestValidator {
   Result<Bytes> to_be_signed(const RequestEvaluation& evaluation);
   void note_crl(const RequestEvaluation& evaluation, const Root& root, std::uint64_t now_ms);
 
-  // The following are defined in judge_administrators.cpp.
+  // The following are defined in administrator_checks.cpp.
   Status validate_self_signature(RequestEvaluation& evaluation, const Root& root,
                                  std::uint64_t time_ms);
   // Counts the distinct, unrevoked persons who have `role` in node.toml, and who signed the request
@@ -200,7 +200,7 @@ class RequestValidator {
   Status check_protected(const RequestEvaluation& evaluation,
                          const std::vector<statement::RevocationEntry>& added, std::uint64_t now_s);
 
-  // The following are defined in judge_operators.cpp.
+  // The following are defined in operator_checks.cpp.
   Status identify_among_operators(RequestEvaluation& evaluation, const statement::Tokens& tokens,
                                   std::uint64_t now_s);
   Status check_own_operator(const RequestEvaluation& evaluation, const std::string& action,

@@ -1,4 +1,4 @@
-#include "node/replication/turns.h"
+#include "node/replication/locked_transactions.h"
 
 #include <algorithm>
 #include <utility>

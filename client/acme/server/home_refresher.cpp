@@ -1,4 +1,4 @@
-#include "client/acme/server/home_keeper.h"
+#include "client/acme/server/home_refresher.h"
 
 #include <algorithm>
 #include <utility>

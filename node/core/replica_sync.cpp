@@ -1,4 +1,4 @@
-#include "node/core/sharing.h"
+#include "node/core/replica_sync.h"
 
 #include <algorithm>
 

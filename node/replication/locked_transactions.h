@@ -1,5 +1,5 @@
-// What is behind a Replica. turns.cpp begins and ends a turn, turns.cpp decides whether the replica
-// may serve in it, and turns.cpp takes part in its transactions.
+// What is behind a Replica. locked_transactions.cpp begins and ends a turn, locked_transactions.cpp decides whether the replica
+// may serve in it, and locked_transactions.cpp takes part in its transactions.
 //
 // The proof file and the database can't be written at once. Each order is chosen so that a crash in
 // between makes a replica wait or prove again, and never lets it serve:
@@ -70,7 +70,7 @@ class Replica::LockedTransactions final : private sql::CommitWatch {
     serving,
   };
 
-  // --- turns.cpp
+  // --- locked_transactions.cpp
   Result<LockedTransaction> enter(Length length);
   Result<LockedTransaction> admit();
   LockedTransaction grant_transaction();
@@ -85,7 +85,7 @@ class Replica::LockedTransactions final : private sql::CommitWatch {
   Unexpected<Error> fail_transaction(Refusal refusal);
   static Refusal unavailable(const Error& cause);
 
-  // --- turns.cpp
+  // --- locked_transactions.cpp
   Position position() const;
   Status prove();
   Status find_position(Proof& next, Due& due);
@@ -96,7 +96,7 @@ class Replica::LockedTransactions final : private sql::CommitWatch {
   std::optional<Refusal> reason_not_to_serve() const;
   Status find_stale();
 
-  // --- turns.cpp
+  // --- locked_transactions.cpp
   Status save(const Proof& proof);
   Status commit_own(const Due& due);
   Status write_due(const Due& due);

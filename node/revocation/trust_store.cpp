@@ -1,6 +1,6 @@
 // What is held, and who stands on it.
 
-#include "node/revocation/held_trust.h"
+#include "node/revocation/trust_store.h"
 
 #include <algorithm>
 

@@ -7,7 +7,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
-#include "node/core/judge.h"
+#include "node/core/request_validator.h"
 #include "proto/changes/governing.h"
 
 namespace quorate::node {

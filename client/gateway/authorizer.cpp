@@ -1,4 +1,4 @@
-#include "client/gateway/judge.h"
+#include "client/gateway/authorizer.h"
 
 #include <algorithm>
 #include <array>

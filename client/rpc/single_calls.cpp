@@ -1,4 +1,4 @@
-#include "client/rpc/asks.h"
+#include "client/rpc/single_calls.h"
 #include "client/rpc/connection.h"
 
 #include <limits>

@@ -1,4 +1,4 @@
-#include "client/rpc/roster_keeper.h"
+#include "client/rpc/roster_updater.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "client/operations/roots/survey.h"
+#include "client/operations/roots/quorum_snapshot.h"
 
 #include <algorithm>
 #include <set>
@@ -13,7 +13,7 @@
 #include "client/rpc/round.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/statement.h"
-#include "proto/status/root_life.h"
+#include "proto/status/root_lifecycle.h"
 #include "proto/wire/convert.h"
 
 namespace quorate::operations {

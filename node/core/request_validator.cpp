@@ -1,4 +1,4 @@
-#include "node/core/judge.h"
+#include "node/core/request_validator.h"
 
 #include <algorithm>
 
@@ -341,7 +341,7 @@ Status RequestValidator::validate_requester(RequestEvaluation& evaluation, const
   return trust_store_.check_revoked(stmt, evaluation.statement_id);
 }
 
-// Runs all checks in the order given in judge.h. A reusable earlier approval skips the policy, but
+// Runs all checks in the order given in request_validator.h. A reusable earlier approval skips the policy, but
 // never authentication or the requester's revocation check.
 Status RequestValidator::validate_into(RequestEvaluation& evaluation, const Root& root,
                                        const SignCall& call, const Time& time) {

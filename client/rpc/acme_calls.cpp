@@ -1,4 +1,4 @@
-#include "client/rpc/acme_asks.h"
+#include "client/rpc/acme_calls.h"
 
 #include <algorithm>
 
