@@ -2,7 +2,7 @@
 //
 //   Authorizer authorizer(config, memory, entropy);
 //   memory.begin(now_s);
-//   for each question: verdicts.push_back(authorizer.judge(question, *knowledge, now_s));
+//   for each question: verdicts.push_back(authorizer.authorize(question, *trust_state, now_s));
 //   memory.commit()                 else all of them become unavailable(): nobody is let in
 //   answer_of(question, verdict, …) what the proxy or program is told, and no more (answer.h)
 //   verdict.record                  what the log, the metrics and the status page are told

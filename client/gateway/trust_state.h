@@ -1,8 +1,8 @@
 // What decisions rest on besides the request: the policy, today's roots, who is revoked. Made anew
 // at each reload and never changed, so that a batch under way keeps the one it began with.
 //
-//   TrustKeeper trust(first);
-//   trust.take(TrustKeeper::Kind::bundle, text)       whatever was kept, or is found; in any order
+//   TrustTracker trust(first);
+//   trust.take(TrustTracker::Kind::bundle, text)       whatever was kept, or is found; in any order
 //   trust.take_batch(bytes)                           for each of trust.lacking_batches(…)
 //   TrustState::of(config, policy, …, &trust)          then Gateway::learn()
 

@@ -100,9 +100,9 @@ Status write_envelope(const Path& path, const attestation::Envelope& envelope);
 //   split-1.json, -2.json two bundles of one version, where somebody signed two
 //   revocation-ID.json    the newest list of a root whose lists the newest bundle does not go by
 //
-//   QUORATE_TRY(TrustStore held, TrustStore::open(home));
-//   QUORATE_CHECK(held.begin(sha256));            once: `quorate trust init`
-//   held.take(envelope)                           bundles and lists, from wherever
+//   QUORATE_TRY(TrustStore store, TrustStore::open(home));
+//   QUORATE_CHECK(store.begin(sha256));           once: `quorate trust init`
+//   store.take(envelope)                          bundles and lists, from wherever
 //
 // What take() took is on disk when it returns, so that nobody can bring the client back behind it.
 

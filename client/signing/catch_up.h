@@ -90,7 +90,7 @@ class SignedTranscripts {
 inline constexpr std::uint64_t slow_node_wait_ms = 3000;
 inline constexpr std::uint64_t no_epoch = std::numeric_limits<std::uint64_t>::max();
 
-// A node's unverified claims about one root, which `rpc::standing_of()` extracts from its
+// A node's unverified claims about one root, which `rpc::epoch_state_of()` extracts from its
 // description.
 struct NodeEpochState {
   // The node's current record, if it has one with the same key, name and purpose.

@@ -159,7 +159,7 @@ class Ceremonies {
   std::int64_t clock_set_at_ms_ = 0;             // Monotonic time of the start or last jump.
   bool is_clock_steady_ = false;
   std::uint64_t watched_ms_ = 0;      // The wall time at the last `watch_clock()`.
-  std::uint64_t keys_polled_ms_ = 0;  // When this replica last polled the token for keys.
+  std::uint64_t keys_polled_ms_ = 0;  // When this replica last checked for new or leftover keys.
   bool is_destroying_due_ = false;    // Another replica may have left keys to destroy.
 };
 

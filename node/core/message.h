@@ -156,8 +156,8 @@ struct RootLine {
   ceremony::RootLifecycle lifecycle{};
   // `ending` and `certificates` are set only for X.509 roots, with `Describe::with_certificates`.
   x509::Ending ending{};
-  // The newest certificate that this node approved for each name, unless it is revoked. The list is
-  // sorted by expiry, earliest first.
+  // The newest server certificate that this node approved for each name, unless it is revoked. The
+  // list is sorted by expiry, earliest first.
   std::vector<CertificateLine> certificates{};
 };
 struct CeremonyLine {

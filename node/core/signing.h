@@ -59,7 +59,8 @@ std::vector<Answer> compute_partials(std::span<const RsaWork* const> together);
 
 class Signing {
  public:
-  static constexpr std::size_t fresh_nonce_pairs = 2;  // new commitments attached to a response
+  // The most new commitments that a response carries, so that the next request needs no `commit`.
+  static constexpr std::size_t fresh_nonce_pairs = 2;
 
   // A set of commitments that is valid for the root and includes an unused commitment of this node.
   // It is empty for an RSA root, which signs without nonces.

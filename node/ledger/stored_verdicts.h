@@ -3,7 +3,7 @@
 //
 //   QUORATE_TRY(const auto earlier, verdicts.of_request(not_after, request_id));
 //   QUORATE_TRY(store::Transaction transaction, store.begin());
-//   QUORATE_CHECK(store.verdicts().spend(made_s, hiding));    // of an approval that is signed
+//   QUORATE_CHECK(store.verdicts().spend(created_s, hiding)); // of an approval that is signed
 //   QUORATE_CHECK(verdicts.write(stored, texts, certificate, clock_ms));
 //   QUORATE_CHECK(journal.seal());
 //   QUORATE_CHECK(transaction.commit());

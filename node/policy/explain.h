@@ -14,7 +14,7 @@
 namespace quorate::policy {
 
 struct Explanation {
-  // As judge() gives it; where the request fails before its turn comes, with that code, and `rule`
+  // As evaluate() gives it; where the request fails before its turn comes, with that code, and `rule`
   // says that no policy was asked.
   Decision decision;
   std::string request_id;                // in hex; empty where the request can't be read

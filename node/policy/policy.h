@@ -80,7 +80,7 @@ struct Decision {
   //                               the first approval that did not count
   Status status;
   std::string rule;                    // what settled it: "policy.toml:31: principals"
-  std::vector<std::size_t> approvals;  // those that counted, as places in judgement.approvers
+  std::vector<std::size_t> approvals;  // those that counted, as indexes into evidence.approvers
   std::vector<Charge> charges;         // to take when the request is approved for the first time
 
   bool is_pending() const { return !status && status.error().code == Code::approval_missing; }
@@ -130,7 +130,7 @@ class Policy final : public statement::People {
   // Whether the profile of this hash takes tokens of the requester's OAuth clients.
   bool takes_clients(const ledger::Hash& profile,
                      const statement::VerifiedEvidence& verified) const;
-  // Null unless this root has such a profile, with [profile.acme]: judge() then says what is wrong.
+  // Null unless this root has such a profile, with [profile.acme]: evaluate() then says what is wrong.
   // It lives as long as this Policy.
   const AcmeRules* acme_rules(std::string_view root, std::string_view profile) const;
   const std::vector<oidc::Issuer>& issuers() const;

@@ -28,11 +28,11 @@ namespace quorate::policy {
 
 // [profile.acme]: how subscribers of ACME prove control of their names. The node's core asks:
 //
-//   judgement.person = policy.person_of_account(thumb);       no other field is read
+//   evidence.person = policy.person_of_account(thumb);       no other field is read
 //   Facts facts{statement, judgement, now_s, list};
 //   facts.way = RequestPath::order;                           stamp and look; `finalize` at sign
 //   Decision decision = policy.judge(facts, limits);          3xx; only `sign` takes the charges
-//   const AcmeRules* rules = policy.acme_rules(root, profile);    not null if judge() agreed
+//   const AcmeRules* rules = policy.acme_rules(root, profile);    not null if evaluate() agreed
 
 struct AcmeRules {
   enum class Accounts {

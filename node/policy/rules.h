@@ -54,10 +54,10 @@ class Rules {
   virtual Status check_templates(const TemplateCheck& /*check*/) const { return Done{}; }
 
   // The statement is of the profile's kind. The protocol fixes the order of refusals, and the rules
-  // that all profiles have stand between these three: Policy::judge().
-  virtual Check check_before_limits(const Case& /*asked*/) const { return {}; }  // 302 to 306
-  virtual Check check_after_limits(const Case& /*asked*/) const { return {}; }   // 309, 310
-  virtual Check check_last(const Case& /*asked*/) const { return {}; }           // 311
+  // that all profiles have stand between these three: Policy::evaluate().
+  virtual Check check_before_limits(const Case& /*context*/) const { return {}; }  // 302 to 306
+  virtual Check check_after_limits(const Case& /*context*/) const { return {}; }   // 309, 310
+  virtual Check check_last(const Case& /*context*/) const { return {}; }           // 311
 };
 
 Breach breach(const Case& context, const std::string& key, Code code, std::string reason);
@@ -106,7 +106,7 @@ Check check_fresh_list(const Case& context);  // 310
 // The buckets that an approval under this profile takes from.
 std::vector<Charge> charges(const Case& context);
 
-// approvals.cpp: those that count, as places in judgement.approvers, or why they are too few.
+// approvals.cpp: those that count, as indexes into evidence.approvers, or why they are too few.
 struct Approvals {
   std::vector<std::size_t> counted;
   Check lacking;

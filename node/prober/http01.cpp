@@ -30,7 +30,7 @@ std::string_view trimmed(std::string_view text) {
 }
 
 // Interim responses and trailers come here, too, and count towards the limit.
-std::size_t take_header(char* data, std::size_t /*one*/, std::size_t size, void* argument) {
+std::size_t take_header(char* data, std::size_t /*item_size*/, std::size_t size, void* argument) {
   Fetching& fetching = *static_cast<Fetching*>(argument);
   fetching.header_bytes += size;
   if (fetching.header_bytes > header_limit) return end_with(fetching, prober::Failure::long_header);
@@ -50,7 +50,7 @@ std::size_t take_header(char* data, std::size_t /*one*/, std::size_t size, void*
   return size;
 }
 
-std::size_t take_body(char* data, std::size_t /*one*/, std::size_t size, void* argument) {
+std::size_t take_body(char* data, std::size_t /*item_size*/, std::size_t size, void* argument) {
   Fetching& fetching = *static_cast<Fetching*>(argument);
   if (fetching.page.status != 200) return end_with(fetching, prober::Failure::malformed);
   if (fetching.page.body.size() + size > body_limit)

@@ -1,11 +1,11 @@
-// What is behind a Replica. locked_transactions.cpp begins and ends a turn, locked_transactions.cpp decides whether the replica
-// may serve in it, and locked_transactions.cpp takes part in its transactions.
+// The implementation of `Replica`. It begins and ends each locked transaction, decides whether the
+// replica may serve in it, and watches the commits inside it.
 //
-// The proof file and the database can't be written at once. Each order is chosen so that a crash in
-// between makes a replica wait or prove again, and never lets it serve:
+// The proof file and the database can't be written atomically. Each order is chosen so that a crash
+// between the two writes makes a replica wait or prove again, and never lets it serve:
 //
 //   a round, another replica   the file first: a row must not promise what the file may forget
-//   the ledger, a change       the database first: the file must not demand what may never stand
+//   the ledger, a change       the database first: the file must not demand what may never commit
 
 #pragma once
 

@@ -1,9 +1,9 @@
 // What this node holds of revocation lists and trust bundles, and what it may sign of them:
 // docs/protocol/lists-and-bundles.md.
 //
-//   QUORATE_TRY(TrustStore held, TrustStore::open(database));
-//   held.know_roots(...);        // at the start, and when a root becomes active
-//   held.set_time(now_s);        // before each ask
+//   QUORATE_TRY(TrustStore store, TrustStore::open(database));
+//   store.know_roots(...);       // at the start, and when a root becomes active
+//   store.set_time(now_s);       // before each call
 //
 //   sign       check_revoked(), is_revoked()         231: before the policy
 //              may_sign()                            310 and others: beside the policy's own rules

@@ -5,8 +5,8 @@
 //   server->recheck_clients();                  // after the list of clients changed
 //   server->stop([&] { io.stop(); });           // asks in flight are answered first
 //
-// Strangers never take a client's place: who has not shown a key yet is counted apart
-// (handshakes.h), and so are guests (handshakes.h). Everything that a client can make grow has a
+// Peers that have not shown a key yet, and guests, are counted separately (handshakes.h), so they
+// never take a client's slot. Everything that a client can make grow has a
 // limit (Limits); what exceeds it is not read, or is refused, never stored.
 //
 // Destroy it after io.run() returned, or after `stopped` was called.

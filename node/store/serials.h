@@ -118,9 +118,11 @@ class Serials {
   std::size_t max_in_memory_;
   bool is_loaded_ = false;
   bool are_packs_due_ = false;
-  Status packs_ = Done{};              // The error from reading or updating the packs, if any.
-  bool has_derived_for_ever_ = false;  // If false, derived serials skip the query of `serial`.
-  std::map<Id, Set> live_;             // The in-memory sets, by root id.
+  Status packs_ = Done{};  // The error from reading or updating the packs, if any.
+  // Whether the table `serial` has any serial in the derived range. If it has none, checking a
+  // derived serial needs no query.
+  bool has_derived_for_ever_ = false;
+  std::map<Id, Set> live_;  // The in-memory sets, by root id.
   std::size_t size_ = 0;
   // The rows inserted or deleted by a transaction that is not yet known to have committed. Only
   // these are read again after a rollback. A full reload would take seconds, and clients can cause

@@ -311,7 +311,7 @@ class Database {
   // If the log has at least so many pages; with 0, no deleted row stays in any file either. Not
   // within a transaction. A disk that fails here poisons the file, and this fails with `io` if the
   // copy does too.
-  virtual Status empty_log(int /*least_pages*/) { return Done{}; }
+  virtual Status empty_log(int /*min_pages*/) { return Done{}; }
 
   // Tries again to leave a poisoned file, as begin() does: before reading, where nothing is about
   // to be written. Does nothing where all is well.

@@ -1,6 +1,6 @@
 // Who is revoked, by the lists that a gateway holds. The caller has checked each list's signature.
 //
-//   Revocations::of(held.contents(), former)
+//   Revocations::of(lists.contents(), former)
 //
 // `former` are the entries of other roots' lists, which the trust bundle named before it named this
 // one: nobody is forgiven because somebody else signs the lists now. Each counts until its `until`.
@@ -53,9 +53,9 @@ class Revocations {
 // The revocation lists of one root that a verifier holds (docs/protocol/lists-and-bundles.md): the
 // newest, and when those before it were issued.
 //
-//   StoredLists held(root, list);           // both as the trust bundle names them
-//   held.take(envelope)                   // whatever comes, in any order; store what is `newest`
-//   Revocations::of(held.contents())      // who is revoked
+//   StoredLists lists(root, list);         // both as the trust bundle names them
+//   lists.take(envelope)                   // whatever comes, in any order; store what is `newest`
+//   Revocations::of(lists.contents())      // who is revoked
 //
 // A list never gives way to an older one. Whether it is past its next update, Revocations says.
 

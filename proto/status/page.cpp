@@ -14,7 +14,7 @@ namespace quorate::status {
 // whatever else is said is escaped.
 //
 //   Html page;
-//   page.add("<td>").say(node.name).add("</td>");
+//   page.add("<td>").add_escaped(node.name).add("</td>");
 
 // A literal. There is no way to make one while the program runs.
 class Markup {

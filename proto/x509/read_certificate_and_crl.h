@@ -52,9 +52,9 @@ Result<Certificate> verify_root_certificate(ByteView der, const Issuer& issuer);
 // What a certificate or a CSR says of its holder, in the terms of fields.h: for renewals, and for
 // requests that other programs wrote. A leaf that says the same is
 //
-//   Leaf{{key, said.subject}, said.names, validity, said.usages.value_or(Usages::both)}
+//   Leaf{{key, fields.subject}, fields.names, validity, fields.usages.value_or(Usages::both)}
 //
-// if `said.lost` is empty. The values are as they stand there, so check_form() may still refuse
+// if `fields.lost` is empty. The values are as they stand there, so check_form() may still refuse
 // them.
 
 struct DeclaredFields {

@@ -136,7 +136,7 @@ class Client {
                                                    std::vector<rpc::NodeDescription>& answers);
 
   // The same for every root that is pinned, or that its members agree on. This, newest_root() and
-  // survey() also learn from the nodes' cards, and bring each node the cards that it lacks.
+  // take_snapshot() also learn from the nodes' cards, and bring each node the cards that it lacks.
   CommandResult<Done> learn_roots(const std::vector<rpc::NodeDescription>& answers);
   // For a caller that found no root to use. Fails if a wanted one has members that the roster
   // lacks.

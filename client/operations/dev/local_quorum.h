@@ -1,10 +1,10 @@
 // A quorum on this machine, to try: made once, then started and stopped as often as one likes.
 //
-//   QUORATE_TRY(const Lock lock, Lock::take(place));
-//   if (!is_made(place)) QUORATE_CHECK(make(place, wish, progress));
-//   QUORATE_TRY(std::vector<LocalNode> nodes, start(place, progress));      all answer
+//   QUORATE_TRY(const Lock lock, Lock::take(folder));
+//   if (!is_created(folder)) QUORATE_CHECK(make(folder, options, progress));
+//   QUORATE_TRY(std::vector<LocalNode> nodes, start(folder, progress));      all answer
 //   ...
-//   QUORATE_TRY(std::vector<StoppedNode> stopped, stop(place));
+//   QUORATE_TRY(std::vector<StoppedNode> stopped, stop(folder));
 //
 // The nodes are processes of their own (`quorate-node run DIR`), each with its own token and PIN,
 // and go on when this program ends. What they know of each other is nothing; the client's home

@@ -347,7 +347,7 @@ class Founding {
     statement::Request& request = own.request;
     return wait_with_client(
         options_, observer_,
-        [&](Client& client, const QuorumSnapshot& /*survey*/) -> CommandResult<Done> {
+        [&](Client& client, const QuorumSnapshot& /*snapshot*/) -> CommandResult<Done> {
           QUORATE_TRY(const Inboxes inboxes, Inboxes::open(client));
           const signing::PendingId id = statement::request_id(own.request.statement);
           for (const signing::PendingEntry& copy :
@@ -387,7 +387,7 @@ class Founding {
     QUORATE_CHECK(payload);
     return wait_with_client(
         options_, observer_,
-        [&](Client& client, const QuorumSnapshot& /*survey*/) -> CommandResult<Done> {
+        [&](Client& client, const QuorumSnapshot& /*snapshot*/) -> CommandResult<Done> {
           QUORATE_TRY(const bool is_published, follow_own_bundles(client));
           if (is_published) return Done{};
           QUORATE_TRY(const auto requests,
@@ -544,7 +544,7 @@ CommandResult<std::string> set_up_node(const ClientOptions& options, const Obser
 
   QUORATE_CHECK(wait_with_client(
       options, observer,
-      [&](Client& client, const QuorumSnapshot& /*survey*/) -> CommandResult<Done> {
+      [&](Client& client, const QuorumSnapshot& /*snapshot*/) -> CommandResult<Done> {
         if (!client.is_operator()) return not_yet(params.name + " is not in the group operators");
         QUORATE_TRY(const auto session, ChangeSession::open(client));
         if (session->root().root_id() != link.followed_root)
@@ -560,7 +560,7 @@ CommandResult<std::string> set_up_node(const ClientOptions& options, const Obser
   // none.
   QUORATE_CHECK(add_to_roster(new_home.home, {{entries_of_card(node)}}));
   const auto bring_changes = [&](Client& client,
-                                 const QuorumSnapshot& /*survey*/) -> CommandResult<Done> {
+                                 const QuorumSnapshot& /*snapshot*/) -> CommandResult<Done> {
     const auto details = client.node_details().find(node.card.identity);
     if (details != client.node_details().end() && !details->second.caller.groups.empty())
       return Done{};
