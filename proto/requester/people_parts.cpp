@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "crypto/base/invariant.h"
 #include "platform/text/read_json.h"
 #include "proto/requester/recorded_people.h"
 
@@ -16,6 +17,7 @@ using nlohmann::json;
 using Entries = std::map<std::pair<std::string, std::string>, json>;
 
 Entries take_entries(json& whole) {
+  QUORATE_INVARIANT(whole.is_object());  // we wrote its text ourselves
   Entries entries;
   for (json& person : whole["persons"]) {
     json& entry = entries[{"persons", person["name"]}];

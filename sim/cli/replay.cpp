@@ -98,9 +98,10 @@ struct ReplayCommand {
       return [&trouble, &from, name]() -> std::optional<std::string> {
         Result<std::optional<std::string>> next = read_line(from, name, longest_trace_line);
         if (next && *next) {
-          // Lines that are not JSON are skipped later, but an event that is too deep must not be.
+          // Lines that are not JSON are skipped later. JSON that we refuse to read must not be.
           const Result<nlohmann::json> event = read_json(**next, name);
-          if (!event && event.error().code == Code::too_large) next = Unexpected(event.error());
+          if (!event && (event.error().code == Code::too_large || nlohmann::json::accept(**next)))
+            next = Unexpected(event.error());
         }
         if (next) return *std::move(next);
         trouble = next.error();
