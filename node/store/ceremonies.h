@@ -62,7 +62,7 @@ struct CeremonyRow {
   std::vector<Signed> deals;             // The deals that this node has responded to, if any.
   std::optional<Signed> answer;          // This node's confirm, complaint or abort.
   Bytes record;                          // The encoded epoch record, from `confirmed` on.
-  std::optional<SealedShare> candidate;  // The new share, until it is activated or discarded.
+  std::optional<SealedShare> candidate;  // The new share, if computed and not yet erased.
   std::vector<Signed> confirms;          // All members' confirms, from `active` on.
 };
 
