@@ -17,12 +17,12 @@ CommandResult<ChangeResults> propose_policy(ChangeSession& session, std::string_
   QUORATE_CHECK(settings::Section::parse(text, "the policy"));
   const std::string policy = policy::with_line_feeds(text);
   if (policy::split_sections(policy).size() == 1)
-    return usage("the policy has no section, so the nodes would sign nothing");
+    return usage("the proposed policy has no section, so the nodes would sign nothing");
   std::size_t number = 0;
   for (const std::string_view line : split(policy, '\n')) {
     ++number;
     if (printable_lines(line) != line)
-      return usage("line " + std::to_string(number) +
+      return usage("the proposed policy's line " + std::to_string(number) +
                    " has a character that approvers could not see: " + printable_lines(line));
   }
   return session.propose({changes::policy_entry(policy)}, params);
@@ -34,8 +34,9 @@ CommandResult<ChangeResults> propose_logins(ChangeSession& session, const Logins
     const std::string rest = policy::without_logins(policy);
     const auto offers_logins = [](const auto& node) { return !node.second.logins.empty(); };
     if (rest == policy && std::ranges::any_of(session.client().node_details(), offers_logins))
-      return usage("a node offers logins that this command did not turn on",
-                   "use `quorate policy edit`, or `quorate-node allow-login DIR --off`");
+      return usage(
+          "a node offers logins that this command did not turn on, so it can't turn them off",
+          "use `quorate policy edit`, or `quorate-node allow-login DIR --off`");
     return propose_policy(session, rest, params.proposal);
   }
   QUORATE_TRY(const std::string sections, policy::login_text(params));
@@ -62,7 +63,8 @@ CommandResult<ChangeResults> propose_acme(ChangeSession& session, const AcmePara
   settings.name = front_end.name;
   settings.host = origin->host;
   if (const auto root = session.client().root(settings.root); !root || root->terms.empty())
-    return usage("there is no X.509 root " + utf8::printable(settings.root),
+    return usage("there is no X.509 root " + utf8::printable(settings.root) +
+                     " with a subject and scope among the roots that this home can find",
                  "`quorate setup tls` makes one, and --root names another");
   QUORATE_TRY(const ListRoot lists, fetch_lists(session.client(), ""));
 

@@ -33,7 +33,9 @@ Result<Token> Token::read(const std::filesystem::path& file) {
 
 Status Token::write(const std::filesystem::path& file) const {
   if (file == "-" || home::is_there(file))
-    return fail(Code::usage, "-o must name a new file for the token, and not " + display(file));
+    return fail(Code::usage,
+                "-o must name a new file for the token, one that does not exist yet, and not " +
+                    display(file));
   constexpr std::size_t line_size = 65;
   std::string text = home::format(link_) + "." + std::string(line_size, ' ');
   sodium_bin2hex(&text[text.size() - line_size], line_size, seed_.expose().data(),

@@ -117,7 +117,8 @@ Result<Introduction> make_front_end(const QuorumFolder& quorum_dir, const AcmeSe
   if (!answer.is_object() || !answer["node_client"].is_string() ||
       !answer["policy_front"].is_string()) {
     return fail(Code::tool_failed,
-                "the JSON output of `quorate-acme init` lacks node_client or policy_front");
+                "the JSON output of `quorate-acme init` lacks node_client or policy_front; is "
+                "quorate-acme from the same release as quorate?");
   }
   QUORATE_CHECK(append_to(quorum_dir.front_end() / "acme.toml", short_profile));
   return Introduction{answer["node_client"].get<std::string>() + "\n",

@@ -171,7 +171,9 @@ Result<std::string> with_listen(std::string_view node_toml, std::string_view add
     }
     at = end + 1;
   }
-  return fail(Code::configuration, "node.toml has no line that begins with `listen =`");
+  return fail(Code::configuration,
+              "node.toml has no line that begins with `listen =`, so `quorate dev up` can't move "
+              "the node to a free port; restore that line");
 }
 
 }  // namespace quorate::dev

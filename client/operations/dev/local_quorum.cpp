@@ -43,7 +43,8 @@ std::string custody_option_value(Custody custody) {
 Result<ed25519::Point> point_of(const nlohmann::json& answer, const char* field) {
   const auto found = answer.find(field);
   if (found == answer.end() || !found->is_string()) {
-    return fail(Code::tool_failed, "quorate-node init did not print its " + std::string(field));
+    return fail(Code::tool_failed, "quorate-node init did not print its " + std::string(field) +
+                                       "; is quorate-node from the same release as quorate?");
   }
   QUORATE_TRY(const auto bytes, from_hex_exactly<32>(found->get<std::string>()));
   return ed25519::Point::parse(bytes);
@@ -61,7 +62,9 @@ Result<home::RosterNode> make_node(const QuorumFolder& quorum_dir, const std::st
                    custody_option_value(params.custody), "--json"}));
   const nlohmann::json answer = json_or_null(output);
   if (!answer.is_object()) {
-    return fail(Code::tool_failed, "quorate-node init did not answer with a JSON object");
+    return fail(Code::tool_failed,
+                "quorate-node init did not answer with a JSON object; is quorate-node from the "
+                "same release as quorate?");
   }
   QUORATE_TRY(const ed25519::Point identity, point_of(answer, "identity"));
   QUORATE_TRY(const ed25519::Point cosigner, point_of(answer, "cosigner"));

@@ -216,7 +216,8 @@ std::optional<pid_t> running_service(const Path& dir, const std::string& program
 Result<Stopping> Stopping::of(pid_t process) {
   if (const std::optional<os::ProcessInfo> info = os::process_info(process))
     return Stopping(process, info->start_time);
-  return fail(Code::io, "can't find process " + std::to_string(process));
+  return fail(Code::io, "can't find process " + std::to_string(process) +
+                            " to stop it; it may have exited already");
 }
 
 bool Stopping::is_running() const {

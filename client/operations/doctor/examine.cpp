@@ -493,7 +493,7 @@ class Trials {
     Status tried =
         attempt(*root, Kind{}, key_, statement::encode({statement::encode(statement), {}}));
     if (!root->lifecycle.is_in_use() && !is_crl(statement.kind))
-      tried = fail(Code::root_retired, "its root is turned off");
+      tried = fail(Code::root_retired, "its root is turned off by a retirement or a drill");
     if (tried || tried.error().code == excused) return;
     const Code code = tried.error().code;
     const bool is_harmless =

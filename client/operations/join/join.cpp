@@ -30,9 +30,9 @@ CommandResult<std::string> name_to_join_as(const JoinParams& params, const home:
     return usage("only a person's name may have a dot or an underscore",
                  "name a server or timer with only a-z, 0-9 and -");
   if (!defaults.name.empty() && defaults.name != chosen) {
-    return usage(
-        "the home " + display(home.folder()) + " belongs to " + defaults.name,
-        "name another with --home, or rename it with `quorate defaults name=" + chosen + "`");
+    return usage("the home " + display(home.folder()) + " belongs to " + defaults.name,
+                 "name another folder with --home, or rename it with `quorate defaults name=" +
+                     chosen + "`");
   }
   return chosen;
 }

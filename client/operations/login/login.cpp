@@ -293,7 +293,8 @@ CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observ
   QUORATE_TRY(Signed certificate,
               LoginAttempt(params, agreed, trip, last, observer).certify(std::move(wanted), key));
   if (const Status stored = store_last_login(new_home.home, last); !stored)
-    observer.warn("the next login will not remember this one: " + stored.error().message);
+    observer.warn("you are logged in, but the next login will not remember this one's settings: " +
+                  stored.error().message);
   const std::uint64_t valid_before =
       ceremony::get_alternative<statement::SshCertificate>(certificate.statement.body).valid_before;
   return LoggedIn{std::move(certificate), agreed.offer.issuer, last.names.principal, key,

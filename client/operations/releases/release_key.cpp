@@ -43,7 +43,7 @@ CommandResult<openpgp::KeyringEntry> openpgp_key(const Client& client,
                                                  const ceremony::EpochRecord& record) {
   if (!fits_purpose(statement::Kind::openpgp_certificate, record.purpose)) {
     return usage("the root " + record.root + " has the purpose " + record.purpose +
-                 ", and OpenPGP is for " +
+                 ", and OpenPGP is for roots of purpose " +
                  std::string(purpose(statement::Kind::openpgp_certificate)));
   }
   QUORATE_TRY(const auto text, read_public_file(client, record));
@@ -117,7 +117,7 @@ CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
         openpgp::verify_certificate(holding->envelope->payload, record.public_key());
     const Status merged = stored ? all.merge(*stored) : Unexpected(stored.error());
     if (!merged)
-      client.observer().warn("the certificate of " + node.name +
+      client.observer().warn("the root's OpenPGP certificate as sent by node " + node.name +
                              " is left out: " + merged.error().message);
   }
   if (answered < record.members.threshold) return Unexpected(std::move(few));
@@ -172,7 +172,7 @@ CommandResult<std::string> release_key_text(Client& client, const ceremony::Epoc
   const std::string needed = format == "tauri" ? "minisign" : format;
   if (record.purpose != needed)
     return usage("the root " + record.root + " has the purpose " + record.purpose +
-                 ", and this format is for " + needed);
+                 ", and this --format is for roots of purpose " + needed);
   if (format == "nix") {
     QUORATE_TRY(const std::string called, nix_key_name(client, record, key_name));
     return nix::named_text(called, record.root_id()) + "\n";

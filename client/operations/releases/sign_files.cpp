@@ -80,8 +80,9 @@ CommandResult<Done> check_sign_params(const SignParams& params, const ceremony::
                  record.purpose);
   if (params.request.save && (written.output || written.inline_output || !written.beside.empty() ||
                               written.is_for_tauri || !written.key_name.empty())) {
-    return usage("a saved request does not record how its signature is to be written",
-                 "give those options to `quorate request sign` instead");
+    return usage(
+        "a saved request does not record how its signature is to be written",
+        "give -o, --inline, --beside, --tauri and --key-name to `quorate request sign` instead");
   }
   return Done{};
 }
@@ -93,7 +94,9 @@ CommandResult<Done> set_comment(const Client& client, const SignParams& params,
   const bool has_version = ("\t" + comment).find("\tversion:") != std::string::npos;
   if (!params.app_version.empty()) {
     if (has_version || params.app_version.find_first_of(" \t") != std::string::npos)
-      return usage("--app-version takes one word, and the comment must name no other version");
+      return usage(
+          "--app-version takes one word, and the comment must have no `version:` field, even with "
+          "the same version; remove the space or that field");
     comment += "\tversion:" + params.app_version;
   } else if (params.written.is_for_tauri && !has_version &&
              comment.find(" version:") != std::string::npos) {
@@ -309,7 +312,8 @@ CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
   Path folder = whole(files.front()).parent_path();
   for (const std::string& file : files) {
     if (!home::is_there(file))
-      return usage(printable(file) + " is not a file", "name the files to list, not their folders");
+      return usage(printable(file) + " is not a file, or does not exist",
+                   "name the files to list, not their folders");
     while (*whole(file).lexically_relative(folder).begin() == "..") folder = folder.parent_path();
   }
   std::set<std::string> names;
@@ -321,7 +325,8 @@ CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
   }
   if (names.empty() || names.size() > release::max_sums) {
     return usage("a list of hashes must have 1 to 1,000 files, not " +
-                 std::to_string(names.size()));
+                 std::to_string(names.size()) +
+                 "; SHA256SUMS, SHA512SUMS and their signatures are not counted");
   }
   std::vector<release::ListedFile> sums;
   for (const std::string& name : names) {
@@ -337,7 +342,8 @@ CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
 // Signs every .narinfo that the root has not signed yet. Calls the observer from several threads.
 CommandResult<SignedCache> sign_cache(Client& client, const ceremony::EpochRecord& record,
                                       const SignParams& params) {
-  if (params.request.credentials.is_left_out) return usage("--unsigned works only with --save");
+  if (params.request.credentials.is_left_out)
+    return usage("--unsigned works only with --save, for one .narinfo file at a time");
   QUORATE_TRY(const std::string key_name, nix_key_name(client, record, params.written.key_name));
   QUORATE_TRY(std::vector<Path> files, find_narinfos(params.files));
   const std::size_t before = std::erase_if(
@@ -430,7 +436,8 @@ CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
     return sign_cache(client, record, params);
   if (kind == Kind::nix && !home::is_there(files.front()))
     return usage((for_one.empty() ? "--wait" : for_one) +
-                 " is for one .narinfo file, not for a whole Nix cache");
+                 " is for one .narinfo file, not for a whole Nix cache, and the given path is a "
+                 "folder or does not exist");
   const auto function = params.hash == "sha512" ? HashFunction::sha512 : HashFunction::sha256;
   const auto prepare = [&](const Path& file) -> CommandResult<SigningJob> {
     if (kind == Kind::file) return file_job(client, record, params, file);

@@ -28,7 +28,8 @@ CommandResult<statement::Approval> draft(const LoadedRequest& loaded, const std:
                                          std::uint64_t now) {
   QUORATE_TRY(const std::uint64_t period, parse_period(expires));
   if (period == 0 || period > statement::longest_approval_s) {
-    return usage("--expires is " + expires + ", but an approval is valid for at most 7d");
+    return usage("--expires is " + expires +
+                 ", but an approval is valid for at most 7d, and for more than 0s");
   }
   // An approval is of no use after the request has expired.
   const std::uint64_t end = std::min(now + period, loaded.statement.not_after);
@@ -295,7 +296,9 @@ std::optional<std::string> typed_request_id(const Path& argument) {
 CommandResult<std::vector<signing::PendingSummary>> list_waiting(Client& client) {
   QUORATE_TRY(const Listing listing, take_listing(client));
   for (const NodeOutcome& node : listing.failures)
-    client.observer().warn("warning: not in this list: " + node.node + " " + formatted(node));
+    client.observer().warn(
+        "warning: requests may be missing from this list, because a node did not list its own: " +
+        node.node + " " + formatted(node));
   std::vector<signing::PendingSummary> all;
   all.reserve(listing.requests.size());
   for (const auto& entry : listing.requests) all.push_back(entry.second);

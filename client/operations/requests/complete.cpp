@@ -116,13 +116,16 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   const Kind kind = statement.kind;
   QUORATE_CHECK(check_waiting(client, {.waits = params.waits}));
   if (kind == Kind::access)
-    return usage("this request is for an attestation: use `quorate attest`");
+    return usage(
+        "this request is for an attestation for a gateway, which this command can't finish: use "
+        "`quorate attest`");
   if (kind == Kind::cosign)
     return usage("only the cosign command that made this request can use its signature",
                  "run cosign again, and have the new request approved while it waits");
   if (kind == Kind::change)
-    return usage("this request is for a change, which has no file to write",
-                 "`quorate approve ID` finishes it");
+    return usage(
+        "this request is for a change to the policy or the people, which has no file to write",
+        "`quorate approve ID` finishes it");
   const std::optional<Path>& output = params.written.output;
   const Path target = output.value_or(target_of(params.file, statement));
   const bool is_own_certificate =
@@ -133,7 +136,7 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   QUORATE_CHECK(check_release_options(params.written, kind));
   if (params.signed_file && !is_signed_release)
     return usage("--file is for releases, and this request does not sign a file",
-                 "-o names the output");
+                 "leave --file out; -o names the output");
   if (output) QUORATE_CHECK(check_is_no_input(target, {params.file}, params.credentials));
   const bool has_holder = holder_of(statement) != nullptr;
   if (has_holder) QUORATE_CHECK(x509_format_without_key(target));
@@ -145,8 +148,9 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   if (has_holder) {
     QUORATE_TRY(const statement::Statement fitting, fit_to_chain(client, record, statement));
     if (validity_of(fitting) != validity_of(statement))
-      return usage("this certificate would end after its chain",
-                   "make the request again, or renew the chain first");
+      return usage(
+          "the requested certificate would end after its chain, the CA certificates above it",
+          "make the request again, or renew the chain first");
   }
   const CommandResult<Signature> sent = send_saved(client, record, params, loaded);
   if (!sent) return Unexpected(with_x509_advice(sent.error(), statement));

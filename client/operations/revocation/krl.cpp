@@ -54,7 +54,8 @@ CommandResult<std::string> validate_with_openssh(const Path& file) {
   Result<std::string> output = dev::run("ssh-keygen", {"-Q", "-l", "-f", file.string()});
   if (output) return *std::move(output);
   return rejection(CommandCode::unreadable,
-                   "sshd could not read this KRL: " + output.error().message);
+                   "sshd could not read this KRL, or ssh-keygen could not be run to check it: " +
+                       output.error().message);
 }
 
 // --signer; else the bundle's root, else the one that is pinned in the home.
@@ -215,7 +216,8 @@ CommandResult<ssh::KrlHeader> fetch_krl(Client& client, const Path& target) {
       check_enough_answered(client, *root.lists, root.record.root_id());
   if (!list)
     return is_newest
-               ? usage("there is no revocation list yet", "an operator's timer makes the first one")
+               ? usage("there is no revocation list yet",
+                       "an operator's timer makes the first one, with `quorate revoke --renew`")
                : Unexpected(is_newest.error());
   QUORATE_TRY(statement::RevocationContents contents, statement::parse_revocation(list->payload));
   // One timer can get a list signed that lacks entries: a rival, or the first of a new root.

@@ -83,7 +83,7 @@ CommandResult<Done> check_stored_by_all(ListRoot& root,
   });
   if (targets.size() < members.size())
     return usage("every member of the root must get the old revocations, but some are excluded",
-                 "leave out --nodes");
+                 "leave out --nodes, and check that the roster has every member");
   CommandError lacking{Exit::too_few, Code::too_few_nodes,
                        "not every member holds the list with the old revocations",
                        "each node must be running, and must trust the revocation root "
@@ -162,7 +162,8 @@ CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& 
                           statement::entry_value({old.root_id, serial})};
     if (!certificate_in(entry))
       return usage(entry.value +
-                   " from the old CRL can't go on the revocation list: a serial has 1 to 20 bytes");
+                   " from the old CRL can't go on the revocation list: a serial has 1 to 20 bytes, "
+                   "so the CRL in --old-crl does not follow RFC 5280");
     // An end that is counted from now moves with each run, so up to a day later is no change.
     const std::uint64_t listed_until = listed.find(entry.type, entry.value).until;
     if (listed_until == 0 || listed_until + x509::day_s < until)

@@ -140,7 +140,9 @@ Unexpected<CommandError> unknown_certificate(std::string message, std::string ne
 CommandResult<Done> check_options(const ToRevoke& wanted,
                                   const std::vector<RevocationTarget>& targets) {
   if (wanted.takes_issued && wanted.skips_ledgers)
-    return usage("--issued looks certificates up in the ledgers", "leave out --no-ledgers");
+    return usage(
+        "--issued looks certificates up in the ledgers, so it can't be combined with --no-ledgers",
+        "leave out --no-ledgers");
   bool has_key = false;
   for (const RevocationTarget& target : targets) {
     const revocation::Reading& read = target.reading;
@@ -336,7 +338,10 @@ CommandResult<std::vector<std::string>> with_whole_serials(
   for (const PullTime time : {PullTime::limited, PullTime::unlimited}) {
     CommandResult<InLedgers> searched = ledgers.search(time, {});
     if (is_fault_of_disk(searched)) {
-      client.observer().warn("serials could not be looked up: " + searched.error().what);
+      client.observer().warn(
+          "serials could not be looked up in the ledgers, so the command continues with them as "
+          "typed: " +
+          searched.error().what);
       break;
     }
     QUORATE_TRY(const InLedgers read, std::move(searched));
@@ -452,7 +457,8 @@ CommandResult<std::optional<About>> preview(LedgerLookUp& ledgers, const ToRevok
   CommandResult<InLedgers> searched = ledgers.search(time, {});
   if (is_fault_of_disk(searched)) {
     observer.warn(
-        "WARNING: the ledgers could not be searched, so what you named is entered first: " +
+        "WARNING: the ledgers could not be searched, so what you named is entered first, without "
+        "the linked names and certificates: " +
         searched.error().what);
     return std::optional<About>();
   }

@@ -90,7 +90,9 @@ CommandResult<home::TrustStore> with_newest_bundle(
       });
   if (!is_behind || (!stored_trust.chain() && !has_choice)) return stored_trust;
   if (const auto followed = follow_own_bundles(client); !followed)
-    client.observer().warn("the newest trust bundle was not fetched: " + followed.error().what);
+    client.observer().warn(
+        "the newest trust bundle was not fetched, so the stored one is used, if any: " +
+        followed.error().what);
   QUORATE_TRY(home::TrustStore newer, home::TrustStore::open(client.home()));
   return newer;
 }

@@ -66,7 +66,8 @@ void warn_of_outcome(const revocation::Outcome& outcome, const Observer& observe
                   std::to_string(outcome.copied));
   if (outcome.has_begun_batches)
     observer.warn(
-        "the list has batches from now on: a timer that runs an older release can still renew it, "
+        "the revocation list stores certificates in batches from now on: a timer that runs an "
+        "older release can still renew it, "
         "but can no longer make CRLs");
   std::set<std::string> older;
   for (const revocation::Holders& holders : outcome.holders)
@@ -136,12 +137,13 @@ void write_results(Client& client, const ListRoot& root, const RevokeParams& par
   const std::vector<attestation::Envelope>& stored = root.trust_store->lists()->envelopes();
   if (stored.empty() ||
       statement::list_document(stored.front().payload) != newest.front()->document) {
-    return add_failure(out,
-                       rejection(Code::field_not_allowed,
-                                 "this home has refused the newest list, so no CRL is made from it",
-                                 "the warning above says why")
-                           .value(),
-                       observer);
+    return add_failure(
+        out,
+        rejection(Code::field_not_allowed,
+                  "this home has refused the newest revocation list, so no CRL is made from it",
+                  "the warning above says why")
+            .value(),
+        observer);
   }
   const CrlParams crls{out.outcome.x509_roots, out.outcome.entered, params.signing.credentials,
                        params.crl_profile, params.to};
@@ -355,9 +357,10 @@ Code cause_of(const CommandError& problem) {
 
 CommandError explained(const Error& failure) {
   if (failure.code == Code::list_full) {
-    return rejection(Code::list_full, failure.message,
-                     "each node's operator stops it and runs `quorate-node list free`; then revoke "
-                     "again what is missing from `quorate revoke --list`")
+    return rejection(
+               Code::list_full, failure.message,
+               "each node's operator stops the node and runs `quorate-node list free`; then revoke "
+               "again what is missing from `quorate revoke --list`")
         .value();
   }
   if (failure.code == Code::io)
@@ -543,7 +546,7 @@ void check_requests(const std::vector<Bytes>& requests, const SubscribedRoot& ro
   }
   if (invalid == 0) return;
   out.invalid += invalid;
-  observer.warn("WARNING: " + url + " has " + std::to_string(invalid) +
+  observer.warn("WARNING: the ACME front end " + url + " has " + std::to_string(invalid) +
                 " invalid revocation requests, which are skipped; the first: " + printable(first));
 }
 
@@ -558,7 +561,10 @@ Result<std::vector<Bytes>> fetch_waiting(io::Connection& connection, const std::
 Status call_front_end(const std::string& url, const std::vector<SubscribedRoot>& roots,
                       const std::string& anchors, const Observer& observer,
                       SubscriberRequests& out) {
-  if (roots.empty()) return fail(Code::unknown_root, "this home knows no X.509 root");
+  if (roots.empty())
+    return fail(Code::unknown_root,
+                "this home knows no X.509 root to ask the ACME front end about; `quorate root "
+                "list` fetches the roots");
   const std::atomic<bool> is_stopping{false};
   io::Connection connection("", io::Connection::Clock::now() + front_end_answers_within,
                             is_stopping);
@@ -761,7 +767,8 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
   QUORATE_TRY(Revocation out, run_revocation(client, root, *order, std::move(goal), look_up));
   if (order->is_guessed)
     client.observer().warn(
-        "WARNING: this list was requested from another home, so certificates may be missing from "
+        "WARNING: the revocation list is signed, but it was requested from another home, so "
+        "certificates may be missing from "
         "it: run the same `quorate revoke` again");
   if (only_checks && out.failure)
     out.failure->next +=
@@ -807,7 +814,9 @@ RevocationRun execute_revocation_goal(Client& client, ListRoot& root, revocation
 
 Result<statement::RevocationContents> requested_list(const statement::Statement& request) {
   const auto* const body = std::get_if<statement::RevocationList>(&request.body);
-  if (body == nullptr) return fail(Code::unknown_kind, "the request is not for a revocation list");
+  if (body == nullptr)
+    return fail(Code::unknown_kind,
+                "the request is not for a revocation list; this is a bug, please report it");
   return statement::parse_revocation(body->payload);
 }
 

@@ -91,7 +91,8 @@ CommandResult<Done> check_has_handover(const Client& client, const WaitingFile& 
     return Done{};
   return rejection(
       Code::handover_pending,
-      "this reshare has no hand-over, although the members may be able to make one: afterwards the "
+      "this reshare has no hand-over of revocations and release records to the new members, "
+      "although the members may be able to make one: afterwards the "
       "root may sign for revoked people, and replace what it has released",
       "have it proposed again with this release; or, if that is intended, accept it with "
       "--without-handover");

@@ -66,8 +66,10 @@ CommandResult<std::vector<openpgp::SelfSignature>> self_signatures_to_sign(
     const std::string_view end = params.validity;
     QUORATE_TRY(self.expires, parse_end(end.substr(end.starts_with('+') ? 1 : 0), 36'600, now));
   } else if (entry.has_photo_end()) {
-    return usage("the key has a photo id with an expiry date, which gpg uses if no user id has one",
-                 "give an expiry, such as -V +50y");
+    return usage(
+        "the root's OpenPGP key has a photo id with an expiry date, which gpg uses if no user id "
+        "has one",
+        "give an expiry, such as -V +50y");
   }
   QUORATE_TRY(const std::vector<std::string> ids, user_ids_to_certify(params, entry, stored));
   std::vector<openpgp::SelfSignature> all(ids.size() + (entry.has_direct_end() ? 1 : 0), self);

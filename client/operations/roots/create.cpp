@@ -42,7 +42,8 @@ void warn_of_final_after(const Observer& observer, const RootParams& params) {
   const auto kind = statement::release_kind(params.purpose);
   if (kind && has_names(*kind) && params.threshold.value_or(0) <= params.members.size() / 2)
     observer.warn(
-        "warning: final_after protects releases only if the threshold is more than half of the "
+        "warning: the policy setting final_after protects releases from being replaced only if the "
+        "threshold is more than half of the "
         "members");
 }
 
@@ -112,13 +113,16 @@ CommandResult<Bytes> terms_of(const CaConstraintParams& params, const x509::Exis
     return usage("an imported CA keeps the subject and validity period of its certificate",
                  "leave --subject and -V out");
   if (params.is_issuing && !ca.allows_issuing)
-    return usage("the certificate has path length 0, so no client would accept a CA below it",
-                 "leave --issuing out");
+    return usage(
+        "the imported CA's certificate has path length 0, so no client would accept a CA below it",
+        "leave --issuing out");
   x509::CaConstraints constraints = ca.issuer.terms;
   constraints.issuing = issuing_of(params);
   if (constraints.issuing == x509::Issuing::mutual_tls) {
     if (const Status fits = check_chain(ca.chain, {ca.issuer.key, constraints}); !fits)
-      return usage(fits.error().message, "leave --usage out, or make a new root for mutual TLS");
+      return usage(
+          "--usage both does not fit the imported CA's certificates: " + fits.error().message,
+          "leave --usage out, or make a new root for mutual TLS");
   }
   if (params.scope.empty()) {
     constraints.scope = ca.inherited;
@@ -129,7 +133,7 @@ CommandResult<Bytes> terms_of(const CaConstraintParams& params, const x509::Exis
     return x509::covers(constraints.scope, base);
   };
   if (!constraints.scope.empty() && (scope.empty() || !std::ranges::all_of(scope, is_inside)))
-    return usage("--scope is wider than the certificate's name constraints: " +
+    return usage("--scope is wider than the name constraints of the CA in --certificate: " +
                  x509::text(constraints.scope));
   constraints.scope = std::move(scope);
   return finished_constraints(std::move(constraints), params);

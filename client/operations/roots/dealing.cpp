@@ -177,10 +177,10 @@ CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root, c
   const auto bring = [&](const ceremony::Proposal& led_proposal,
                          const auto& /*messages*/) -> Result<encoding::Signed> {
     if (led_proposal == proposal) return dealt->deal;
-    return fail(
-        Code::message_differs,
-        "the members have a later ceremony with this dealer; end it with: quorate root reject " +
-            ceremony::short_id(id(led_proposal)));
+    return fail(Code::message_differs,
+                "the --dealt file can't be used while the members have a later ceremony with this "
+                "dealer; end it with: quorate root reject " +
+                    ceremony::short_id(id(led_proposal)));
   };
   QUORATE_TRY(const QuorumSnapshot snapshot, take_snapshot(client));
   return lead_ceremony(client, snapshot, {proposal, std::nullopt, {}, dealing_once(client, bring)});
@@ -220,7 +220,8 @@ CommandResult<Dealer> offline_dealer(const keys::Source& source) {
   if (dealer.imported_rsa) return dealer;
   QUORATE_TRY(const keys::Key key, keys::read_key_file(source));
   if (!key.public_file.empty())
-    return usage("a dealer can't pass on the name or certificate that " + key.format + " keys have",
+    return usage("a dealer can't pass on the key name or OpenPGP certificate that " + key.format +
+                     " keys have",
                  "import the key with `quorate root import --from FILE`");
   return Dealer{ed25519::SigningKey(key.seed), std::nullopt, key.format};
 }
@@ -230,7 +231,8 @@ CommandResult<Done> check_dealer(const Dealer& dealer, const ceremony::Proposal&
     return usage(
         "the proposal is for a different kind of key than this dealer has: one is RSA, the other "
         "Ed25519",
-        "to import a key, start the dealer with --from FILE");
+        "to import a key, start the dealer with --from FILE and the proposed key; for a new RSA "
+        "key, leave --from out");
   if (dealer.format.empty()) return Done{};
   return check_key_purpose(proposal.purpose, dealer.format);
 }
@@ -241,7 +243,8 @@ CommandResult<Done> check_key_purpose(const std::string& purpose, const std::str
   if ((purpose == "minisign") != (format == "minisign"))
     return usage(
         "only keys of minisign can have the purpose minisign, and they can have no other purpose",
-        "for another purpose, make a new root with `quorate root create`");
+        "give a minisign key --purpose minisign; for any other combination, make a new root with "
+        "`quorate root create`");
   if (format == "Nix" && purpose != "nix") return usage("a Nix key needs --purpose nix");
   if (format == "OpenPGP" && !fits_purpose(statement::Kind::openpgp_certificate, purpose))
     return usage("an OpenPGP key needs the purpose apt, git, sums or rpm",

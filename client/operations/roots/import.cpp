@@ -38,8 +38,10 @@ CommandResult<OldCa> with_root_id(const ssh::PublicKey& key) {
   QUORATE_TRY(const ssh::KeyFields fields, ssh::read_key_fields(key.blob()));
   const std::size_t bits = rsa::Integer(fields.modulus).bits();
   if (key != ssh::PublicKey::of_rsa_root(fields.modulus) || !rsa::is_modulus_bits(bits)) {
-    return usage("only RSA keys of 2048, 3072 or 4096 bits with the exponent 65537 can be shared",
-                 "make a new root with `quorate root deal`");
+    return usage(
+        "only RSA keys of 2048, 3072 or 4096 bits with the exponent 65537 can be shared among "
+        "nodes, and the key in --certificate is not one",
+        "make a new root with `quorate root deal`");
   }
   return OldCa{ceremony::rsa_root_id(fields.modulus), static_cast<std::uint16_t>(bits)};
 }
@@ -181,8 +183,9 @@ CommandResult<DealingOutcome> import_rsa_file(Client& client, const Import& job,
 }
 
 Unexpected<CommandError> would_lose_other_keys(const std::string& file) {
-  return usage(file + " holds other secret keys too, which would be destroyed with it",
-               "add --keep-key, and afterwards delete this one key with its own tool");
+  return usage(
+      file + " holds other secret keys too, which would be destroyed with it after the import",
+      "add --keep-key, and afterwards delete this one key with its own tool");
 }
 
 CommandResult<DealingOutcome> import_openpgp_rsa(Client& client, const Import& job,
@@ -241,9 +244,10 @@ CommandResult<EpochRecord> settle_import(Client& client, const ceremony::NewRoot
   QUORATE_TRY(const ceremony::Base base, find_base(client, snapshot, root.name));
   if (!base.is_imported || base.record.purpose != root.purpose ||
       !has_members(base.record.members, root.threshold, root.members)) {
-    return usage(
-        "there is a root " + root.name + " already, with another purpose, threshold or members",
-        "`quorate root show " + root.name + "` shows it");
+    return usage("there is a root " + root.name +
+                     " already, with another purpose, threshold or members, or with a key that was "
+                     "not imported",
+                 "`quorate root show " + root.name + "` shows it");
   }
   const bool is_settled = std::ranges::all_of(root.members, [&](const auto& node) {
     return snapshot.has_share(node, base.record) &&

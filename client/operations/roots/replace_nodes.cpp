@@ -45,7 +45,8 @@ CommandResult<ed25519::Point> typed_newcomer(const Client& client, const std::st
   }
   QUORATE_TRY(NodeEntries entries, read_node_entries(typed));
   if (entries.nodes.size() != 1)
-    return usage(printable(typed) + " must be the card of exactly one node");
+    return usage(printable(typed) + " must be the card of exactly one node, but lists " +
+                 std::to_string(entries.nodes.size()));
   files.push_back(std::move(entries));
   return files.back().nodes.front().identity;
 }
@@ -86,7 +87,8 @@ CommandResult<Done> add_newcomers(Client& client, const TypedReplacements& typed
 std::optional<CommandError> failure_of_unproven(const Client& client, const UnprovenRoots& roots) {
   if (!roots.doubtful.empty())
     client.observer().warn(
-        "warning: each of these roots is known only to the node named with it, and keeps its "
+        "warning: each of these roots is known only to the node named with it, so it is not "
+        "reshared and keeps its "
         "members: " +
         joined(roots.doubtful));
   if (roots.likely.empty()) return std::nullopt;

@@ -153,7 +153,8 @@ CommandResult<Done> welcome_members(Client& client, const EpochRecord& record, b
       handed = Unexpected(std::move(done).error());
   } else {
     client.observer().warn(
-        "warning: this reshare has no hand-over, so new members won't learn of released names or "
+        "warning: this reshare has no hand-over, so new members won't learn of the names of "
+        "published releases or "
         "retirements, and get only the revocation lists whose roots they already trust");
   }
   undone = republish(client, record);
@@ -218,7 +219,8 @@ CommandResult<Done> bring_lists(Client& client, home::TrustStore& stored_trust,
   if (names.empty()) return Done{};
   out.what = joined(names) + (names.size() == 1 ? " does" : " do") + " not know who is revoked";
   if (names.size() > spared) return Unexpected(std::move(out));
-  client.observer().warn("warning: " + out.what + ": see `quorate-node list trust --help`");
+  client.observer().warn("warning: " + out.what +
+                         ": continuing anyway; see `quorate-node list trust --help`");
   return Done{};
 }
 

@@ -166,7 +166,7 @@ std::optional<std::uint64_t> find_last_certificate(Client& client, const EpochRe
   if (gap != read->all_gaps.end()) {
     observer.warn(unsure + gap->why);
   } else if (client.is_imported(record.root)) {
-    observer.warn(unsure + "its key was imported");
+    observer.warn(unsure + "its key was imported, and the ledgers lack what it signed before");
   }
   const auto last = read->remarks.last_ends.find(record.root_id());
   if (last == read->remarks.last_ends.end() || last->second <= now_s()) return std::nullopt;

@@ -71,8 +71,10 @@ CommandResult<Done> fill_in_constraints(RootParams& params, const x509::CaConstr
   QUORATE_TRY(const Bytes encoded, terms_of(constraints, x509::root_purpose));
   QUORATE_TRY(const x509::CaConstraints new_options, x509::decode_terms(encoded));
   if (x509::is_same_subject(new_options.subject, old.subject))
-    return usage("verifiers would confuse two roots with the same subject",
-                 "leave --subject out, or give another");
+    return usage(
+        "the new root has the subject of the old one, and verifiers would confuse two roots with "
+        "the same subject",
+        "leave --subject out, or give another");
   if (const auto existing = addresses.find(new_options.crl); existing != addresses.end())
     return usage(new_options.crl + " is the address of the CRL of " + existing->second,
                  "give another with --crl");
