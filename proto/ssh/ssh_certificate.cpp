@@ -133,7 +133,9 @@ Result<ByteArray<32>> read_nonce(Reader& reader) {
   ByteArray<32> nonce;
   QUORATE_TRY(const ByteView bytes, reader.string(certificate_limit, "the nonce"));
   if (bytes.size() != nonce.size())
-    return fail(Code::malformed, "unsupported SSH certificate: the nonce must have 32 bytes");
+    return fail(Code::malformed,
+                "unsupported SSH certificate: its nonce does not have 32 bytes, so Quorate did not "
+                "issue it");
   std::copy(bytes.begin(), bytes.end(), nonce.begin());
   return nonce;
 }
@@ -183,7 +185,8 @@ Status refuse_sha1(ByteView signature_blob) {
   QUORATE_TRY(const ByteView name,
               Reader(signature_blob).string(certificate_limit, "the signature's name"));
   if (text_of(name) == type_name(KeyKind::rsa)) {
-    return fail(Code::signature_invalid, "the CA signed with SHA-1 (ssh-rsa), which sshd refuses");
+    return fail(Code::signature_invalid,
+                "the SSH certificate's CA signed it with SHA-1 (ssh-rsa), which sshd refuses");
   }
   return Done{};
 }
@@ -342,7 +345,9 @@ std::uint64_t derived_serial(const ByteArray<32>& root_id, const ByteArray<32>& 
 Result<Bytes> to_be_signed(const CertificateFields& fields, const PublicKey& ca,
                            const ByteArray<32>& nonce, std::uint64_t serial) {
   QUORATE_CHECK(check(fields, ca));
-  if (serial == 0) return fail(Code::malformed, "a certificate must not have the serial 0");
+  if (serial == 0)
+    return fail(Code::malformed,
+                "the SSH certificate has the serial 0, which Quorate neither issues nor accepts");
   QUORATE_TRY(const KeyFields subject, read_key_fields(fields.subject));
   const std::size_t type_size = 4 + type_name(subject.kind).size();
   constexpr std::size_t usual_size = 512;
@@ -382,7 +387,7 @@ Bytes certificate(ByteView to_be_signed, ByteView signature_blob) {
 
 Result<ParsedCertificate> ParsedCertificate::parse(ByteView blob) {
   if (blob.size() > certificate_limit) {
-    return fail(Code::too_large, "the certificate has " + std::to_string(blob.size()) +
+    return fail(Code::too_large, "the SSH certificate has " + std::to_string(blob.size()) +
                                      " bytes, but may have at most " +
                                      std::to_string(certificate_limit));
   }
@@ -398,7 +403,8 @@ Result<ParsedCertificate> ParsedCertificate::parse(ByteView blob) {
   QUORATE_TRY(const Bytes rebuilt,
               ssh::to_be_signed(parsed.fields, parsed.ca, parsed.nonce, parsed.serial));
   if (!std::equal(rebuilt.begin(), rebuilt.end(), signed_part.begin(), signed_part.end())) {
-    return fail(Code::malformed, "the certificate is not canonically encoded");
+    return fail(Code::malformed,
+                "the SSH certificate is not canonically encoded, so Quorate did not issue it");
   }
   const auto verification = verify(parsed.ca, parsed.signature, signed_part);
   if (!verification && verification.error().code != Code::signature_invalid) {

@@ -74,7 +74,7 @@ Status check_rsa(ByteView exponent, ByteView modulus) {
   // Odd and of 17 bits or more is 65537 or more: 2^16 itself is even.
   if (bits(exponent) < 17 || bits(exponent) > rsa_exponent_bits_max || (exponent.back() & 1) == 0) {
     return fail(Code::key_not_allowed,
-                "the RSA exponent must be odd, at least 65537 and below 2^32");
+                "the RSA exponent must be odd, at least 65537 and below 2^32; generate a new key");
   }
   return Done{};
 }
@@ -82,7 +82,8 @@ Status check_rsa(ByteView exponent, ByteView modulus) {
 Status check_ed25519(ByteView point) {
   if (!ed25519::is_usable_key(point)) {
     return fail(Code::key_not_allowed,
-                "the Ed25519 point is not canonical, not on the curve, or of small order");
+                "the public key is damaged or unsafe: the Ed25519 point is not canonical, not on "
+                "the curve, or of small order");
   }
   return Done{};
 }
@@ -96,7 +97,9 @@ Status check_ecdsa(ByteView point, const Curve& curve) {
   // Refuses coordinates above p, and points off the curve.
   const int valid =
       EC_POINT_oct2point(group.get(), parsed.get(), point.data(), point.size(), nullptr);
-  if (valid != 1) return fail(Code::key_not_allowed, "the ECDSA point is not on the curve");
+  if (valid != 1)
+    return fail(Code::key_not_allowed,
+                "the public key is damaged: the ECDSA point is not on the curve");
   return Done{};
 }
 
@@ -175,7 +178,7 @@ Unexpected<Error> invalid(std::string message) {
 
 Status check_ed25519(const KeyFields& key, ByteView signature, ByteView message) {
   if (signature.size() != ed25519_signature_size) {
-    return fail(Code::malformed, "an Ed25519 signature must have 64 bytes");
+    return fail(Code::malformed, "the Ed25519 signature is damaged: it does not have 64 bytes");
   }
   if (!ed25519::verifies_for(key.point, message, signature)) {
     return invalid("the Ed25519 signature does not verify");

@@ -41,7 +41,7 @@ Unexpected<Error> no_form(Error error) {
 
 Unexpected<Error> larger_than_limit() {
   return fail(Code::too_large,
-              "the signature has more than " + std::to_string(sshsig_limit) + " bytes");
+              "the SSH signature has more than " + std::to_string(sshsig_limit) + " bytes");
 }
 
 Result<Bytes> read_up_to_key(Reader& reader) {

@@ -110,7 +110,8 @@ struct AccessFormat final : PayloadFormat<Access, payload_limit> {
     QUORATE_TRY(const AccessPayload payload, parse_access(body(statement).payload));
     if (payload.iat != statement.not_before) {
       return fail(Code::validity_not_allowed,
-                  "invalid access statement: iat must be the statement's not_before");
+                  "invalid access statement: iat must be the statement's not_before; this is a bug "
+                  "in the program that made the request");
     }
     if (payload.nbf > payload.iat || is_backdated_too_far(payload.nbf, payload.iat)) {
       return fail(Code::validity_not_allowed,

@@ -58,9 +58,12 @@ Status check_names_and_numbers(std::span<const Entry> entries) {
                                        "` is not a valid name for this type of entry in a change");
     if (i > 0 && entries[i - 1].name >= entry.name)
       return fail(Code::malformed,
-                  "the entries of a change must be sorted by name, without duplicates");
+                  "the change has two entries with the same name, or the program that made it did "
+                  "not sort them by name");
     if (entry.number == 0)
-      return fail(Code::malformed, "malformed change: entries are numbered from 1");
+      return fail(Code::malformed,
+                  "malformed change: an entry has the number 0; this is a bug in the program that "
+                  "made the request");
   }
   return Done{};
 }
@@ -78,7 +81,8 @@ Result<Entry> read_entry(encoding::Reader& in) {
     Attribute attribute{Field{field}, std::string(text_of(value))};
     if (i > 0 && attribute <= *entry.attributes.rbegin())
       return fail(Code::malformed,
-                  "malformed change: attributes must be sorted, without duplicates");
+                  "malformed change: attributes must be sorted, without duplicates; this is a bug "
+                  "in the program that made the request");
     entry.attributes.insert(std::move(attribute));
   }
   return entry;
@@ -114,7 +118,10 @@ struct ChangeFormat final : statement::FormatOf<statement::Change> {
   }
 
   Status check_form(const Statement& change) const override {
-    if (!change.profile.empty()) return fail(Code::malformed, "a change must not name a profile");
+    if (!change.profile.empty())
+      return fail(
+          Code::malformed,
+          "a change must not name a profile; this is a bug in the program that made the request");
     QUORATE_TRY(const Entries entries, decode(body(change).payload));
     return check(entries);
   }
@@ -171,9 +178,14 @@ Status check(std::span<const Entry> entries) {
     if (entry.attributes.size() > max_attributes)
       return fail(Code::too_large, name + ": an entry may have at most 2,048 attributes");
     if (!has_known_form(entry))
-      return fail(Code::malformed, name + ": the entry's name or fields do not fit its type");
+      return fail(Code::malformed,
+                  name +
+                      ": the entry's name or fields do not fit its type (person, invitation, claim "
+                      "or policy), or the type is unknown to this release");
     if (entry.type == EntryType::claim && entries.size() > 1)
-      return fail(Code::malformed, "a claim must be the only entry of its change");
+      return fail(Code::malformed,
+                  "a server's claim of an invitation must be the only entry of its change; this is "
+                  "a bug in the program that made the request");
     for (const Attribute& attribute : entry.attributes) {
       if (!is_valid(attribute, entry))
         return fail(Code::malformed, name + ": invalid " + format(attribute).substr(0, 100));

@@ -114,7 +114,9 @@ struct CosignFormat final : FormatOf<Cosign> {
   Result<Body> read(Reader& in, Kind /*kind*/) const override {
     QUORATE_TRY(const std::uint8_t form, in.u8("the form"));
     if (form != 1 && form != 2)
-      return fail(Code::malformed, "malformed cosign request: the form must be 1 or 2");
+      return fail(Code::malformed,
+                  "the cosign request has an unknown payload form: the request is damaged, or was "
+                  "made by a newer release");
     QUORATE_TRY(const ByteView payload, in.blob(largest_statement, "the payload"));
     return Cosign{Cosign::Form{form}, owned(payload)};
   }

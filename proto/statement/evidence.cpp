@@ -43,9 +43,9 @@ bool names_requester(const Evidence& evidence) {
 // 200, and the forms: 201.
 Result<Gathered> gather(const Request& request) {
   if (has_acme(request)) {
-    return fail(
-        Code::evidence_malformed,
-        "ACME evidence must be the only evidence, and is only valid for an ordered certificate");
+    return fail(Code::evidence_malformed,
+                "ACME evidence must be the only evidence, and is only valid for a certificate "
+                "ordered through ACME; this is a bug in the program that made the request");
   }
   if (std::none_of(request.evidence.begin(), request.evidence.end(), names_requester)) {
     return fail(Code::evidence_missing,
@@ -68,8 +68,9 @@ Result<Gathered> gather(const Request& request) {
     } else if (type == oidc_evidence) {
       out.tokens.push_back({i, text_of(data)});
     } else {
-      return fail(Code::evidence_malformed,
-                  "the request has an unknown evidence type " + std::to_string(type));
+      return fail(Code::evidence_malformed, "the request has an unknown evidence type " +
+                                                std::to_string(type) +
+                                                ": it is damaged, or was made by a newer release");
     }
   }
   return out;
@@ -142,7 +143,10 @@ Status validate_tokens(const Gathered& gathered, std::string_view nonce, const T
   for (const Token& token : gathered.tokens) {
     const bool is_ascii = std::all_of(token.text.begin(), token.text.end(),
                                       [](char c) { return c > 0x20 && c < 0x7f; });
-    if (!is_ascii) return fail(Code::token_invalid, "a token must be ASCII without spaces");
+    if (!is_ascii)
+      return fail(Code::token_invalid,
+                  "the request's ID token has a space, a line break or a character that is not "
+                  "printable ASCII");
     QUORATE_TRY(TokenFacts facts, tokens.validate_token(token.text, nonce));
     std::string person = facts.person;
     requesters.push_back(

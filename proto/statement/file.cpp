@@ -16,7 +16,8 @@ struct FileFormat final : FormatOf<File> {
     QUORATE_TRY(const std::uint8_t hash, in.u8("the hash"));
     if (hash != sha512)
       return fail(Code::malformed,
-                  "malformed request: a file's hash algorithm must be 1 (SHA-512)");
+                  "the file's hash algorithm is not SHA-512: the request is damaged, or was made "
+                  "by a newer release");
     QUORATE_TRY(out.sha512, in.array<64>("the file's hash"));
     QUORATE_TRY(out.size, in.u64("the file's size"));
     QUORATE_TRY(out.label, in.text(label_limit, "the label"));
@@ -41,8 +42,9 @@ struct FileFormat final : FormatOf<File> {
   Status check_fields(const Statement& statement, const RootKey& /*root*/) const override {
     const std::string& name_space = body(statement).name_space;
     if (!is_reserved_namespace(name_space)) return Done{};
-    return fail(Code::namespace_not_allowed,
-                "the namespace " + name_space + " is reserved for another use");
+    return fail(Code::namespace_not_allowed, "the namespace " + name_space +
+                                                 " is reserved for another use; choose one that is "
+                                                 "not `krl` and does not begin with `quorate-`");
   }
 
   Result<Bytes> to_be_signed(const Statement& statement, const RootKey& /*root*/) const override {

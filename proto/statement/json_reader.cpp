@@ -30,7 +30,7 @@ Status check(const element& value, std::size_t levels_left) {
     }
     std::ranges::sort(names);
     if (std::ranges::adjacent_find(names) != names.end()) {
-      return fail(Code::malformed, "the JSON has a member twice");
+      return fail(Code::malformed, "a JSON object has the same key twice");
     }
   }
   return Done{};

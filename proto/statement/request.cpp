@@ -75,9 +75,9 @@ Result<Request> decode_request(ByteView request) {
 
   for (std::size_t i = 1; i < out.evidence.size(); ++i) {
     if (!(out.evidence[i - 1] < out.evidence[i])) {
-      return fail(
-          Code::malformed,
-          "malformed request: evidence must be sorted by type and data, without duplicates");
+      return fail(Code::malformed,
+                  "malformed request: its evidence is not sorted by type and data, or has "
+                  "duplicates; it is damaged, or the program that made it has a bug");
     }
   }
   for (const Evidence& evidence : out.evidence) QUORATE_CHECK(check_evidence_times(evidence));
@@ -150,7 +150,8 @@ ByteArray<approval_size> encode(const Approval& approval) {
 Result<Approval> decode_approval(ByteView approval) {
   if (approval.size() != approval_size) {
     return fail(Code::evidence_malformed, "an approval must have " + std::to_string(approval_size) +
-                                              " bytes, not " + std::to_string(approval.size()));
+                                              " bytes, not " + std::to_string(approval.size()) +
+                                              ": the approval in the request is damaged");
   }
   encoding::Reader in(approval);
   Approval out{};
@@ -160,7 +161,9 @@ Result<Approval> decode_approval(ByteView approval) {
   QUORATE_TRY(out.expires, in.u64("the approval's expiry"));
   QUORATE_TRY(out.shown, in.array<32>("the hash of what the approver was shown"));
   if (out.time > last_second || out.expires > last_second) {
-    return fail(Code::malformed, "the approval's time is after the year 9999");
+    return fail(Code::malformed,
+                "the approval's time or expiry is after the year 9999: it is damaged, or the "
+                "approver's clock is wrong");
   }
   return out;
 }
@@ -171,7 +174,9 @@ Status check_approval_time(const Approval& approval, std::uint64_t now_s) {
                                             text::format_span(approval.time - now_s) +
                                             " ahead of this one");
   }
-  if (now_s >= approval.expires) return fail(Code::approval_expired, "the approval has expired");
+  if (now_s >= approval.expires)
+    return fail(Code::approval_expired,
+                "the approval has expired; the approver must approve the request again");
   // Now expires > time - 120, so a difference can only be negative by the allowed skew.
   if (approval.expires > approval.time && approval.expires - approval.time > longest_approval_s) {
     return fail(Code::approval_expired, "an approval may be valid for at most seven days");

@@ -24,7 +24,7 @@ constexpr std::string_view fingerprint_prefix = "SHA256:";
 
 Status check_person(std::string_view person) {
   if (person.empty() || !is_printable(person)) {
-    return fail(Code::malformed, "a revoked person's name must be printable ASCII");
+    return fail(Code::malformed, "a revoked person's name must be printable ASCII, and not empty");
   }
   if (person.size() > person_limit) {
     return fail(Code::too_large, "a revoked person's name may have at most 320 characters");
@@ -73,7 +73,8 @@ struct RevocationListFormat final : PayloadFormat<RevocationList, largest_statem
     QUORATE_TRY(const RevocationContents contents, parse_revocation(body(statement).payload));
     if (contents.issued != statement.not_before) {
       return fail(Code::field_not_allowed,
-                  "invalid revocation list: issued must be the statement's not_before");
+                  "invalid revocation list: issued must be the statement's not_before; this is a "
+                  "bug in the program that made the request");
     }
     return check_times(contents);
   }
@@ -179,8 +180,9 @@ Status check_times(const RevocationContents& list) {
   }
   for (const RevocationEntry& entry : list.entries) {
     if (entry.until > list.issued && entry.until - list.issued > max_entry_lifetime_s) {
-      return fail(Code::field_not_allowed, "entries: until of " + entry.value +
-                                               " is more than ten years (3653 days) after issued");
+      return fail(Code::field_not_allowed,
+                  "the revocation list's entry for " + entry.value +
+                      " ends more than ten years (3653 days) after the list is issued");
     }
   }
   return Done{};

@@ -29,7 +29,10 @@ std::optional<RootId> root_id_of(const ssh::PublicKey& key) {
 
 Result<ssh::PublicKey> ed25519_root(const RootId& root_id) {
   const Result<ed25519::Point> point = ed25519::Point::parse(root_id);
-  if (!point) return fail(Code::unknown_root, "the root id is not an Ed25519 key");
+  if (!point)
+    return fail(Code::unknown_root,
+                "the root's public key is not known here, and its id is not an Ed25519 key: it is "
+                "an RSA root, or the id is wrong");
   return ssh::PublicKey::of(*point);
 }
 

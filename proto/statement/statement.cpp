@@ -120,9 +120,9 @@ Result<Statement> parse(ByteView statement) {
   }
   QUORATE_CHECK(format_of(out).check_form(out));
   if (const std::uint8_t kind = written_kind(out); kind != statement[1])
-    return fail(
-        Code::malformed,
-        "malformed request: a statement with this body must have the kind " + std::to_string(kind));
+    return fail(Code::malformed,
+                "malformed request: a statement with this body must have the kind " +
+                    std::to_string(kind) + "; this is a bug in the program that made the request");
   return out;
 }
 
@@ -245,8 +245,8 @@ Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& roo
 
 Unexpected<Error> list_is_missing() {
   return fail(Code::field_not_allowed,
-              "the KRL or CRL can't be built: the revocation list that the request names is not "
-              "available here");
+              "the KRL or CRL can't be built from the request alone: it also takes the revocation "
+              "list that the request names");
 }
 
 std::string token_nonce(const Statement& statement) {

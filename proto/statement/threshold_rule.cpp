@@ -59,7 +59,7 @@ class Rule::Parser {
 
   Result<Term> counted(const std::string& number, std::size_t begin, std::size_t depth) {
     if (depth == rule_depth_limit) {
-      return fail(Code::too_large, "the rule is nested more than 8 deep");
+      return fail(Code::too_large, "the threshold rule is nested more than 8 deep");
     }
     if (number.size() > digits_limit || (number.size() > 1 && number.front() == '0')) {
       return wrong(begin, "`" + number + "` is not a count: decimal, without leading zeros");
@@ -119,7 +119,7 @@ class Rule::Parser {
 
 Result<Rule> Rule::parse(std::string_view text) {
   if (text.size() > rule_length_limit)
-    return fail(Code::too_large, "the rule is too long: it may have at most " +
+    return fail(Code::too_large, "the threshold rule is too long: it may have at most " +
                                      std::to_string(rule_length_limit) + " bytes");
   return Parser(text).whole();
 }

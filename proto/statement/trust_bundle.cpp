@@ -29,8 +29,8 @@ Result<ed25519::Point> read_point(std::string_view hex) {
 Status read_members(JsonFields& fields, TrustRoot& root) {
   if (!fields.has("t") && !fields.has("members")) return Done{};
   if (!root.is_threshold()) {
-    return fail(Code::malformed,
-                "the root " + root.name + " has members, but is not a threshold root");
+    return fail(Code::malformed, "the trust bundle's root " + root.name +
+                                     " has members, but is not a threshold root");
   }
   QUORATE_TRY(root.threshold, fields.number("t"));
   QUORATE_TRY(const simdjson::dom::array members, fields.array("members"));
@@ -39,10 +39,12 @@ Status read_members(JsonFields& fields, TrustRoot& root) {
   }
   std::set<ed25519::Point> seen;
   for (const element member : members) {
-    if (!member.is_string()) return fail(Code::malformed, "members must be identity keys in hex");
+    if (!member.is_string())
+      return fail(Code::malformed,
+                  "the members of a root in the trust bundle must be identity keys in hex");
     QUORATE_TRY(const ed25519::Point identity, read_point(member.get_string().value()));
     if (!seen.insert(identity).second) {
-      return fail(Code::malformed, "the root " + root.name + " has a member twice");
+      return fail(Code::malformed, "the trust bundle's root " + root.name + " has a member twice");
     }
     root.members.push_back(identity);
   }
@@ -81,7 +83,7 @@ Result<TrustRoot> read_root(element value) {
 Status read_roots(JsonFields& fields, BundleContents& out) {
   QUORATE_TRY(const simdjson::dom::array roots, fields.array("roots"));
   if (roots.size() > trust_root_limit) {
-    return fail(Code::too_large, "a bundle may have at most 64 roots");
+    return fail(Code::too_large, "a trust bundle may have at most 64 roots");
   }
   std::set<Bytes> keys;
   std::set<std::string> issuers;
@@ -151,7 +153,10 @@ struct BundleFormat final : PayloadFormat<Bundle, largest_statement> {
 Result<ssh::PublicKey> key_of_spki_text(std::string_view base64, ssh::KeyKind kind) {
   QUORATE_TRY(const Bytes der, ssh::from_base64(base64));
   QUORATE_TRY(ssh::PublicKey key, ssh::key_of_spki(der));
-  if (key.kind() != kind) return fail(Code::malformed, "the key does not match its root's type");
+  if (key.kind() != kind)
+    return fail(
+        Code::malformed,
+        "the key's algorithm is not the one that the root's `type` in the trust bundle names");
   return key;
 }
 
@@ -226,8 +231,9 @@ Status check_update(const BundleContents& authority_bundle, ByteView payload,
   }
   if (authority_bundle.update.is_met(vouched)) return Done{};
   return fail(Code::signature_invalid,
-              "the update rule of version " + std::to_string(authority_bundle.version) +
-                  " is not met; signed by " + (names.empty() ? "none of its roots" : names));
+              "the trust bundle lacks signatures: the update rule of version " +
+                  std::to_string(authority_bundle.version) + " is not met; signed by " +
+                  (names.empty() ? "none of its roots" : names));
 }
 
 Result<TrustRoot::Type> TrustRoot::type_named(std::string_view name) {

@@ -35,12 +35,14 @@ Status check_form_in(Kind kind, const T& body) {
   if (kind != fitting && kind != plain_kind(kind) && fitting != Kind::x509_long) {
     return fail(Code::malformed,
                 "malformed X.509 request: this certificate takes a statement of kind " +
-                    std::to_string(static_cast<int>(fitting)));
+                    std::to_string(static_cast<int>(fitting)) +
+                    "; this is a bug in the program that made the request");
   }
   if (form_in(kind) == x509::Form::wide || form_of(body) == x509::Form::plain) return Done{};
   return fail(Code::malformed,
               "malformed X.509 request: this subject or these names take a statement of kind " +
-                  std::to_string(static_cast<int>(fitting)));
+                  std::to_string(static_cast<int>(fitting)) +
+                  "; this is a bug in the program that made the request");
 }
 
 // What the three kinds of certificate share.
@@ -284,9 +286,10 @@ Result<Bytes> crl_to_be_signed(const Statement& statement, const x509::Issuer& i
               parse_named_list(list_payload, requested.number, requested.list_document));
   QUORATE_CHECK(check_fresh(list, statement.not_before));
   if (statement.kind == Kind::crl && crl_kind(statement.root_id, list) != Kind::crl) {
-    return fail(Code::field_not_allowed,
-                "this revocation list has batches, or follows a wrongly dated list: only a newer "
-                "release of `quorate revoke` can make its CRL");
+    return fail(
+        Code::field_not_allowed,
+        "this revocation list has batches, or follows a wrongly dated list: only a newer release "
+        "of `quorate revoke` can make its CRL; upgrade the client that sent the request");
   }
   QUORATE_TRY(x509::CrlFields fields, crl_of(statement.root_id, list, batches));
   return x509::to_be_signed(std::move(fields), issuer);

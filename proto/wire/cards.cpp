@@ -38,8 +38,9 @@ Status check_address(const settings::Address& address, const std::string& subjec
     return fail(Code::malformed, "a node's " + subject + " must be HOST:PORT");
   }
   if (address.is_every_address()) {
-    return fail(Code::malformed, "clients can't reach a node at " + address.text() + ": its " +
-                                     subject + " must name the machine");
+    return fail(Code::malformed,
+                "clients can't reach a node at " + address.text() + ": its " + subject +
+                    " must name the machine by a host name or IP address, not a wildcard");
   }
   return Done{};
 }
@@ -47,7 +48,9 @@ Status check_address(const settings::Address& address, const std::string& subjec
 Status check_node(const NodeCard& card) {
   if (!encoding::is_name(card.quorum) || !encoding::is_name(card.name) ||
       !encoding::is_name(card.operator_name)) {
-    return fail(Code::malformed, "a name must be 1 to 63 of a-z, 0-9 and -, not beginning with -");
+    return fail(Code::malformed,
+                "the quorum's, the node's and the operator's name must be 1 to 63 of a-z, 0-9 and "
+                "-, not beginning with -");
   }
   QUORATE_CHECK(check_address(card.address, "address"));
   if (card.web) QUORATE_CHECK(check_address(*card.web, "web address"));
@@ -223,7 +226,9 @@ Result<Bytes> card_bytes(std::string_view label, std::string_view text, std::siz
 Result<encoding::Signed> sign_card(const NodeCard& card, const ed25519::SigningKey& identity) {
   QUORATE_CHECK(check_node(card));
   if (identity.public_key() != card.identity)
-    return fail(Code::malformed, "a node's card must be signed by the identity that it names");
+    return fail(Code::malformed,
+                "can't sign this node's own card, which names another identity key; this is a bug, "
+                "please report it");
   const settings::Address web = card.web.value_or(settings::Address{});
   encoding::Writer out;
   out.str(card.quorum).str(card.name).str(card.operator_name);
@@ -239,7 +244,9 @@ Result<NodeCard> verify_card(const encoding::Signed& signed_card) {
   Result<NodeCard> card = read_node_body(signed_card.body);
   if (!card) return fail(Code::malformed, "the node's card can't be read: " + card.error().message);
   if (!encoding::verifies(card->identity, node_card_label, signed_card.body, signed_card.signature))
-    return fail(Code::malformed, "the node's card is not signed by the identity that it names");
+    return fail(Code::malformed,
+                "the node's card is not signed by the identity that it names: it was damaged or "
+                "altered; get a new one from that node's operator");
   return card;
 }
 
@@ -301,7 +308,9 @@ Status check_card(const PersonCard& card) {
   if (!is_person_name(card.name))
     return fail(Code::malformed, std::string("a name must be ") + person_name_rule);
   if (card.kind != CardKind::person && !encoding::is_name(card.name))
-    return fail(Code::malformed, "only a person's name may have a dot or an underscore");
+    return fail(Code::malformed,
+                "only a person's name may have a dot or an underscore; name a server or timer with "
+                "a-z, 0-9 and -");
   if (card.keys.empty() || card.keys.size() > max_keys)
     return fail(Code::malformed, "a card must have 1 to " + std::to_string(max_keys) + " keys");
   if (std::set(card.keys.begin(), card.keys.end()).size() != card.keys.size())

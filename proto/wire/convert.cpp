@@ -119,7 +119,8 @@ Result<ceremony::Brief> decode(const v1::Brief& message) {
   const ByteView path = view(message.path());
   if (path.size() % 32 != 0 || path.size() / 32 > ceremony::slice_path_limit)
     return fail(Code::malformed,
-                "malformed message: a slice's path may have at most 32 hashes of 32 bytes");
+                "malformed message: a slice's path may have at most 32 hashes of 32 bytes; the "
+                "sender is faulty or runs another release");
   ceremony::Brief out{{message.size(), {}, message.place(), {}}, {}};
   QUORATE_TRY(
       out.slice.root,
@@ -137,7 +138,8 @@ Result<encoding::Signed> decode(const v1::Signed& message) {
   encoding::Signed out;
   if (message.signature().size() != out.signature.size()) {
     return fail(Code::malformed, "malformed message: a signature must have 64 bytes, not " +
-                                     std::to_string(message.signature().size()));
+                                     std::to_string(message.signature().size()) +
+                                     "; the sender is faulty or runs another release");
   }
   append(out.body, view(message.body()));
   const ByteView signature = view(message.signature());

@@ -119,8 +119,8 @@ Status Walk::through(const Descriptor& type) {
 
 Status Walk::through_field(const Descriptor& type, const FieldDescriptor*& found) {
   if (++fields_ > max_fields) {
-    return fail(Code::too_large,
-                "the protobuf message has more than " + std::to_string(max_fields) + " fields");
+    return fail(Code::too_large, "the received protobuf message has more than " +
+                                     std::to_string(max_fields) + " fields");
   }
   std::uint32_t tag = 0;
   if (!input_.ReadVarint32(&tag))
@@ -128,13 +128,16 @@ Status Walk::through_field(const Descriptor& type, const FieldDescriptor*& found
                 "malformed protobuf message: a field's tag is truncated or invalid");
   found = type.FindFieldByNumber(static_cast<int>(tag >> 3U));
   if (found == nullptr) {
-    return fail(Code::malformed,
-                std::string(type.full_name()) + " has no field " + std::to_string(tag >> 3U));
+    return fail(Code::malformed, std::string(type.full_name()) + " has no field " +
+                                     std::to_string(tag >> 3U) +
+                                     "; the sender is faulty or runs another release");
   }
   const bool is_number = found->cpp_type() == FieldDescriptor::CPPTYPE_UINT32 ||
                          found->cpp_type() == FieldDescriptor::CPPTYPE_UINT64;
   if ((tag & 7U) != (is_number ? varint : length_delimited)) {
-    return fail(Code::malformed, named(*found) + " has the wrong wire type");
+    return fail(
+        Code::malformed,
+        named(*found) + " has the wrong wire type; the sender is faulty or runs another release");
   }
   return through_value(*found);
 }
@@ -144,7 +147,8 @@ Status Walk::through_value(const FieldDescriptor& field) {
       field.cpp_type() == FieldDescriptor::CPPTYPE_UINT64) {
     std::uint64_t ignored = 0;
     if (!input_.ReadVarint64(&ignored)) {
-      return fail(Code::malformed, named(field) + " is not an integer");
+      return fail(Code::malformed,
+                  named(field) + " is not an integer in the received protobuf message");
     }
     return Done{};
   }
@@ -191,7 +195,9 @@ std::size_t count_fields(const google::protobuf::Message& message) {  // NOLINT(
 
 Result<v1::Ask> decode_call(ByteView message) {
   QUORATE_TRY(v1::Ask call, decode_strictly(message, spare_call(), "the request"));
-  if (call.id() == 0) return fail(Code::malformed, "the client's protobuf request has no id");
+  if (call.id() == 0)
+    return fail(Code::malformed,
+                "the client's protobuf request has no id; this is a bug in the client");
   return call;
 }
 
@@ -234,8 +240,8 @@ Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view subje
 
 Status check_max(int count, std::size_t max_count, std::string_view subject) {
   if (static_cast<std::size_t>(count) <= max_count) return Done{};
-  return fail(Code::too_large,
-              "it lists more than " + std::to_string(max_count) + " " + std::string(subject));
+  return fail(Code::too_large, "the node's response lists more than " + std::to_string(max_count) +
+                                   " " + std::string(subject));
 }
 
 }  // namespace quorate::wire

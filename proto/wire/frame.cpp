@@ -9,7 +9,9 @@ constexpr std::size_t header_size = 4;
 
 Status check_length(std::size_t length) {
   if (length == 0)
-    return fail(Code::malformed, "a frame of length zero is not a valid protocol message");
+    return fail(Code::malformed,
+                "a frame of length zero is not a valid protocol message: the peer is faulty, or "
+                "does not speak Quorate's protocol");
   if (length > max_message_length) {
     return fail(Code::too_large, "the message is too large: a frame of " + std::to_string(length) +
                                      " bytes; at most " + std::to_string(max_message_length) +

@@ -32,7 +32,7 @@ Result<std::vector<ChainLink>> chain_links(const Chain& chain) {
   std::vector<ChainLink> links;
   for (const Bytes& der : chain.certificates) {
     if (!links.emplace_back(chain_link(der)))
-      return fail(Code::malformed, "a certificate of the chain is damaged");
+      return fail(Code::malformed, "a CA certificate in the root's chain is damaged");
   }
   return links;
 }
@@ -169,7 +169,8 @@ Status check_form(const Chain& chain) {
   std::size_t size = 0;
   for (const Bytes& certificate : chain.certificates) size += certificate.size();
   if (chain.certificates.size() > chain_length_limit || size > chain_size_limit)
-    return fail(Code::too_large, "a chain may have at most 8 certificates, and 48 KiB");
+    return fail(Code::too_large,
+                "a root's certificate chain may have at most 8 certificates, and 48 KiB");
   for (const Bytes& certificate : chain.certificates) QUORATE_CHECK(read_certificate(certificate));
   return Done{};
 }
@@ -311,9 +312,9 @@ Status check_under(const Chain& chain, ByteView to_be_signed, const Issuer& issu
   QUORATE_TRY(const std::vector<ChainLink> links, chain_links(chain));
   const ChainLink leaf = chain_link(assemble(to_be_signed, issuer.key, Bytes(64)));
   if (!leaf)
-    return fail(
-        Code::malformed,
-        "OpenSSL can't parse the requested certificate to check it against the root's chain");
+    return fail(Code::malformed,
+                "OpenSSL can't parse the requested certificate to check it against the root's "
+                "chain; this is a bug, please report it");
   if (X509_check_ca(leaf.get()) != 0) QUORATE_CHECK(check_path_lengths(links, 1));
   for (const ChainLink& ca : links) {
     QUORATE_CHECK(check_names_under(ca, leaf));

@@ -129,8 +129,9 @@ Result<Certified> certified(const Holder& holder, const CaConstraints& constrain
   Bytes subject = der_of(holder.subject);
   // Such a certificate is self-issued, and neither name constraints nor path lengths apply to it.
   if (is_same_subject(subject, constraints.subject))
-    return fail(Code::field_not_allowed,
-                "the subject is the root's own: choose another common name");
+    return fail(
+        Code::field_not_allowed,
+        "the requested certificate's subject is the root's own: choose another common name");
   return Certified{std::move(subject), std::move(key)};
 }
 

@@ -227,14 +227,18 @@ Result<IssuingCa> read_issuing_ca(encoding::Reader& in, Form form) {
 
 Status check_validity(const Validity& validity, std::uint64_t longest_s) {
   if (validity.valid_after >= validity.valid_before)
-    return fail(Code::validity_not_allowed, "the certificate would end before it begins");
+    return fail(
+        Code::validity_not_allowed,
+        "the certificate would end before it begins, or at the same time; it needs a later end");
   if (validity.valid_before - validity.valid_after > longest_s) {
     return fail(Code::validity_not_allowed,
                 "the validity is too long: a certificate of this kind may be valid for at most " +
                     std::to_string(longest_s / day_s) + " days");
   }
   if (validity.valid_before > text::last_second)
-    return fail(Code::validity_not_allowed, "the certificate would end after the year 9999");
+    return fail(Code::validity_not_allowed,
+                "the certificate starts so far in the future that it would end after the year "
+                "9999; check its start date and the clock");
   return Done{};
 }
 
@@ -261,7 +265,8 @@ Bytes der_time(std::uint64_t seconds) {
 Status check_form(const CaConstraints& constraints) {
   QUORATE_CHECK(check_subject(constraints.subject));
   if (constraints.key_id.size() > key_id_limit)
-    return fail(Code::too_large, "a root's key id may have at most 32 bytes");
+    return fail(Code::too_large,
+                "a root's X.509 key id (subjectKeyIdentifier) may have at most 32 bytes");
   QUORATE_CHECK(check_form(constraints.scope));
   if (constraints.crl.size() > crl_address_limit)
     return fail(Code::too_large, "the CRL's address may have at most 255 characters");

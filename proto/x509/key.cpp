@@ -46,7 +46,9 @@ Bytes key_bits(const ssh::PublicKey& key) {
 Result<ssh::PublicKey> certifiable_key(ByteView blob) {
   QUORATE_TRY(ssh::PublicKey key, ssh::PublicKey::parse(blob));
   if (ssh::is_fido(key.kind()))
-    return fail(Code::key_not_allowed, "a FIDO key can't sign a TLS handshake");
+    return fail(Code::key_not_allowed,
+                "the key to be certified is a FIDO key, which can't sign a TLS handshake; use an "
+                "ordinary ECDSA, RSA or Ed25519 key");
   return key;
 }
 

@@ -167,7 +167,9 @@ Status check_items(const std::vector<Item>& items, std::size_t limit, const std:
   for (auto item = items.begin(); item != items.end(); ++item) {
     QUORATE_CHECK(well_formed(*item));
     if (std::find(items.begin(), item, *item) != item)
-      return fail(Code::malformed, "`" + text(*item) + "` is there twice");
+      return fail(
+          Code::malformed,
+          "`" + text(*item) + "` is there twice among the names or in the scope; list it once");
   }
   return Done{};
 }

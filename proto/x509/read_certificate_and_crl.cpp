@@ -211,9 +211,9 @@ bool is_signed_by(ByteView der, const ssh::PublicKey& key) {
 Status verify_document(ByteView der, ByteView to_be_signed, const ssh::PublicKey& root) {
   QUORATE_TRY(const ByteView signature, signature_in(der));
   if (text_of(assemble(to_be_signed, root, signature)) != text_of(der))
-    return fail(
-        Code::field_not_allowed,
-        "the certificate or CRL differs from what the root would sign with its X.509 options");
+    return fail(Code::field_not_allowed,
+                "the certificate or CRL differs from what the root would sign with its X.509 "
+                "options: another CA issued it, or it was altered");
   return verify_signature(root, to_be_signed, signature);
 }
 
@@ -223,7 +223,9 @@ Status verify_signature(const ssh::PublicKey& root, ByteView to_be_signed, ByteV
           ? ssh::rsa_signature_blob(signature)
           : ssh::Writer().text(ssh::type_name(root.kind())).string(signature).bytes();
   if (ssh::verify(root, blob, to_be_signed)) return Done{};
-  return fail(Code::signature_invalid, "the signature does not verify with the root's key");
+  return fail(Code::signature_invalid,
+              "the signature does not verify with the root's key: another key signed the "
+              "certificate, CRL or chain, or it was altered");
 }
 
 Result<Certificate> read_certificate(ByteView der) {
@@ -237,7 +239,8 @@ Result<Certificate> read_certificate(ByteView der) {
   out.serial = content_of(serial);
   if (ASN1_STRING_type(serial) != V_ASN1_INTEGER || out.serial.empty() ||
       out.serial.size() > serial_limit) {
-    return fail(Code::malformed, "the certificate's serial is negative, or has more than 20 bytes");
+    return fail(Code::malformed,
+                "the certificate's serial is empty or negative, or has more than 20 bytes");
   }
   out.issuer = encoded<i2d_X509_NAME>(X509_get_issuer_name(read.get()));
   out.subject = encoded<i2d_X509_NAME>(X509_get_subject_name(read.get()));
