@@ -104,7 +104,9 @@ Status Ceremonies::check_capacity(const std::string& root, const ceremony::Id& i
   QUORATE_TRY(const store::Ceremonies::Open open, count_open(root, id));
   if (open.of_root < max_open_per_root && open.in_all < max_open) return Done{};
   QUORATE_REACHED("ceremonies: too many open");
-  return fail(Code::busy, "too many ceremonies are open here; let one end, or reject it");
+  return fail(Code::busy,
+              "too many ceremonies are open here; wait for one to end, or have this node's "
+              "operator reject one that is waiting");
 }
 
 Status Ceremonies::check_timed(const Proposal& proposal) {
@@ -135,7 +137,8 @@ Status Ceremonies::add_operator(const store::WaitingRow& waiting, ByteView signa
     QUORATE_TRY(const std::vector<store::WaitingRow> earlier, waiting_from(proposer));
     if (proposer && earlier.size() >= max_waiting_per_operator)
       return fail(Code::busy,
-                  "too many proposals of " + *proposer + " wait here for this node's operator");
+                  "too many proposals of " + *proposer +
+                      " wait here for this node's operator, who must first accept or reject some");
     const auto writes = [&]() -> Status {
       if (!proposer) QUORATE_CHECK(context_.write_end_of_timed(waiting.root));
       QUORATE_CHECK(store_.consents().put(waiting));
@@ -158,9 +161,9 @@ CeremonyReply Ceremonies::begin(const Proposal& proposal, const Consents& consen
   // one would destroy the other's share.
   QUORATE_TRY(const bool has_namesake, store_.ceremonies().has_namesake(row.id));
   if (has_namesake)
-    return refuse(
-        Code::limits,
-        "another ceremony has this name in the token (their ids begin alike); make a new proposal");
+    return refuse(Code::limits,
+                  "this ceremony's id begins like another's, so their keys would have the same "
+                  "name in the HSM; make a new proposal");
 
   if (const Member* receiver = proposal.target.find(identity_.public_key())) {
     std::vector<frost::Identifier> dealers;

@@ -49,12 +49,14 @@ CeremonyReply Ceremonies::on(const ceremony::call::Retire& call) {
   } else {
     QUORATE_TRY(const std::uint64_t now_s, context_.validation_time_s());
     if (now_s >= retirement.until)
-      return refuse(Code::outside_window,
-                    "the end time of this drill or retirement has already passed");
+      return refuse(
+          Code::outside_window,
+          "the end time of this drill or retirement has already passed by this node's clock");
     if (retirement.what == Retirement::What::retire && config_.follow == retirement.root_id)
-      return refuse(Code::limits,
-                    "this node follows that root for changes of people and policy, so it can't be "
-                    "retired; run `quorate-node follow DIR --off` first");
+      return refuse(
+          Code::limits,
+          "this node follows that root for changes of people and policy, so it can't be retired; "
+          "stop the node, run `quorate-node follow DIR --off`, then follow the new root");
     QUORATE_TRY(consents, consent_.administrators(ceremony::retire_namespace, call.retirement,
                                                   call.administrators));
     const std::uint64_t not_after = std::min(retirement.until, now_s + ceremony::max_window_s);

@@ -44,7 +44,8 @@ Result<ceremony::Shown> show_waiting(const WaitingFolder& waiting, const config:
   }
   QUORATE_TRY(ceremony::Shown summary, ceremony::show(file.body, file.administrators, names));
   if (summary.id != id)
-    return fail(Code::io, "the file of " + ceremony::short_id(id) + " holds another ceremony");
+    return fail(Code::io, "the node's file for the waiting ceremony " + ceremony::short_id(id) +
+                              " holds another ceremony; it was damaged or altered");
   return summary;
 }
 
@@ -152,9 +153,9 @@ Result<int> deliver(const Arguments& arguments, OperatorDecision decision, const
   const WaitingFolder waiting(arguments.directory);
   for (std::size_t i = 0; i < ids.size(); ++i)
     QUORATE_CHECK(waiting.leave(ids[i], decision, signatures[i]));
-  const auto silence =
-      fail(Code::unreachable,
-           "the node does not answer; it will read your decision at its next start or SIGHUP");
+  const auto silence = fail(Code::unreachable,
+                            "the node does not answer; your decision is saved, and the node will "
+                            "read it at its next start or SIGHUP");
   const std::optional<NodeProcess> node =
       NodeProcess::find(arguments.directory).value_or(std::nullopt);
   if (!node) return silence;

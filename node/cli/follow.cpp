@@ -32,9 +32,10 @@ Result<changes::RootId> root_to_follow(const std::vector<EpochRecord>& roots,
     return id ? candidate.root_id() == *id : candidate.root == typed;
   });
   if (root == roots.end() || root->purpose != "bundle")
-    return fail(Code::usage, "this node has no root `" + printable_lines(typed) +
-                                 "` with the purpose bundle. Name one with --root; after an "
-                                 "upgrade, start the node first");
+    return fail(Code::usage,
+                "this node has no root `" + printable_lines(typed) +
+                    "` with the purpose bundle. Name one with --root; if it has that root and was "
+                    "just upgraded, start the node once so that it lists its roots");
   for (const EpochRecord& other : roots) {
     if (const Status governs = changes::check_governs(*root, other); !governs)
       return fail(Code::usage, governs.error().message + "; reshare " + root->root +
@@ -87,7 +88,9 @@ std::string format_authorities(const setup::Folder& files, const std::vector<Epo
 Result<Plan> plan_following(const Arguments& arguments, const std::vector<wire::PersonCard>& cards,
                             const setup::Folder& now) {
   if (cards.empty() && now.config.people.count(PersonRole::operator_) == 0)
-    return fail(Code::usage, "give the cards of all operators, your own first");
+    return fail(Code::usage,
+                "this node has no operator of its own yet; give the card files of all operators as "
+                "arguments, your own first");
   std::vector<EpochRecord> roots;
   for (const std::string& hex : setup::read_known(arguments.directory).records) {
     QUORATE_TRY(EpochRecord record, ceremony::decode_epoch_record(from_hex(hex).value_or(Bytes())));
@@ -97,7 +100,8 @@ Result<Plan> plan_following(const Arguments& arguments, const std::vector<wire::
               root_to_follow(roots, arguments.root.empty() ? "trust" : arguments.root));
   if (now.config.follow.value_or(root) != root)
     return fail(Code::usage,
-                "this node follows another root; run `quorate-node follow DIR --off` first");
+                "this node follows another root; stop the node, run `quorate-node follow DIR "
+                "--off`, then run this again");
   Plan plan;
   QUORATE_TRY(plan.changes["node.toml"],
               setup::with_top_key(now.texts.at("node.toml"), "node.toml", "follow",
@@ -171,7 +175,9 @@ Result<int> move_shared_entries(const Arguments& arguments) {
   store.reset();
   if (arguments.tidies && set.size() == 0)
     return fail(Code::usage,
-                config.name + " holds no change yet; `quorate admit --export` proposes the first");
+                config.name +
+                    " holds no change yet; propose the first with `quorate admit --export FILE`, "
+                    "where FILE comes from `quorate-node export DIR --shared`");
   QUORATE_TRY(const Reloaded reloaded, change_files(arguments, [&](const setup::Folder& now) {
                 return arguments.tidies ? plan_tidying(arguments, now, set)
                                         : plan_stopping(arguments, now, set);

@@ -94,7 +94,8 @@ Result<int> export_node(const Arguments& arguments) {
   // A backup that can't be adopted must fail today, and not on the day it is needed.
   if (text.size() > setup::export_limit)
     return fail(Code::configuration,
-                "the export would be larger than 16 MiB; copy the files instead");
+                "the export would be larger than 16 MiB; back up the node's configuration and "
+                "policy files by copying them instead");
   QUORATE_TRY(const setup::Export read, setup::parse_export(text, "the export"));
   QUORATE_CHECK(setup::issuer_files(read, files.policy.policy));
   QUORATE_CHECK(output.run(bytes_of(text)));

@@ -128,7 +128,8 @@ Result<int> erase_ledger(const Arguments& arguments) {
                 "the texts are erased, but traces of them may be left in the file, which could not "
                 "be rewritten: " +
                     rewritten.error().message +
-                    ". That needs twice its size of free space; run the command again");
+                    ". That needs twice the size of node.db in free space; make room, and run the "
+                    "command again");
   }
   if (erased.still_valid > 0) {
     print_notice(

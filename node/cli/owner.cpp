@@ -46,7 +46,9 @@ Result<ResolvedPath> resolve_directory(const fs::path& directory) {
   constexpr int max_symlinks = 40;
   std::error_code failed;
   const fs::path whole = fs::absolute(directory, failed);
-  if (failed) return fail(Code::io, "can't find the folder `" + directory.string() + "`");
+  if (failed)
+    return fail(Code::io,
+                "can't make an absolute path of `" + directory.string() + "`: " + failed.message());
   std::deque<fs::path> rest(whole.begin(), whole.end());
   ResolvedPath walk;
   fs::path current;
@@ -71,7 +73,8 @@ Result<ResolvedPath> resolve_directory(const fs::path& directory) {
     }
     const fs::path target = current / fs::read_symlink(next, failed);
     if (failed || ++links > max_symlinks)
-      return fail(Code::io, "can't follow the link " + next.string());
+      return fail(Code::io, "can't follow the link " + next.string() +
+                                ": it is unreadable, or the path has a loop or more than 40 links");
     rest.insert(rest.begin(), target.begin(), target.end());
   }
   if (walk.steps.empty()) return cannot("find", directory.string());
@@ -147,7 +150,9 @@ Result<Bytes> receive_framed(const OpenFile& line) {
   const std::size_t head = frame.find('\n');
   if (head == std::string::npos || head == 0 ||
       frame.substr(1, head - 1) != std::to_string(frame.size() - head - 1))
-    return fail(Code::io, "the helper process of this command ended without a complete answer");
+    return fail(Code::io,
+                "the helper process of this command ended without a complete answer: it crashed or "
+                "was killed");
   const std::string content = frame.substr(head + 1);
   if (frame.front() != is_whole) return fail(Code::io, content);
   return Bytes(content.begin(), content.end());

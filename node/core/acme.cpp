@@ -12,8 +12,9 @@ Status check_opened(const acme::OrderParams& params, std::uint64_t now_s) {
   if (apart_s <= statement::clock_skew_s) return Done{};
   const bool is_ahead = params.opened > now_s;
   return fail(is_ahead ? Code::not_yet : Code::expired,
-              "the order is dated " + std::to_string(apart_s) + " s " +
-                  (is_ahead ? "ahead of" : "behind") + " this node's clock");
+              "the ACME order is dated " + std::to_string(apart_s) + " s " +
+                  (is_ahead ? "ahead of" : "behind") +
+                  " this node's clock; check the clocks of the ACME server and this node");
 }
 
 Result<acme::Method> allowed_method(const Validate& call, const acme::OrderParams& params,
@@ -21,7 +22,9 @@ Result<acme::Method> allowed_method(const Validate& call, const acme::OrderParam
   const std::optional<acme::Method> method = acme::method_of_number(call.method);
   if (!method)
     return fail(Code::field_not_allowed,
-                "unknown validation method " + std::to_string(call.method));
+                "the client asked for the unknown ACME validation method " +
+                    std::to_string(call.method) +
+                    "; the client has a bug, or is of a newer release");
   const std::string method_name(acme::name(*method));
   if (!acme::has(rules.method_bits(), *method))
     return fail(Code::field_not_allowed,
@@ -64,7 +67,9 @@ std::optional<Answer> AcmeOrders::answer(const ClientCall& incoming, const Now& 
 Answered<Stamped> AcmeOrders::stamp(const ed25519::Point& client, const Stamp& call,
                                     const Now& now) {
   if (!stamps_.count(client.bytes(), config_.limits.stamps_per_minute, ticks(now)))
-    return refuse({Code::busy, "this client sends new orders too often"});
+    return refuse(
+        {Code::busy,
+         "this client sends new orders too often; the limit is `stamps_a_minute` in node.toml"});
   QUORATE_TRY(const acme::OrderParams params, acme::decode_terms(call.terms));
   const statement::Statement trial = acme::trial_statement(params);
   QUORATE_TRY(const Root* const root, root_for_order(trial, now));
@@ -78,12 +83,15 @@ Answered<Done> AcmeOrders::begin_validation(const ClientCall& incoming, const No
   const Validate& call = std::get<Validate>(incoming.call);
   if (!validation_calls_.count(incoming.client.bytes(), config_.limits.validations_per_minute,
                                ticks(now)))
-    return refuse({Code::busy, "this client requests validations too often"});
+    return refuse(
+        {Code::busy,
+         "this client requests validations too often; the limit is `looks_a_minute` in node.toml"});
   QUORATE_TRY(const acme::Order order, acme::decode_order(call.order));
   const acme::OrderParams& params = order.terms;
   if (call.name_index >= params.names.size())
-    return refuse(Code::malformed,
-                  "the order has no name at index " + std::to_string(call.name_index));
+    return refuse(Code::malformed, "the ACME order has no name at index " +
+                                       std::to_string(call.name_index) +
+                                       "; this is a bug in the client, please report it");
   QUORATE_CHECK(check_own_stamp(order, identity_.public_key()));
   const std::uint64_t now_s = time_s(journal_, now);
   if (now_s >= acme::end_of(params))

@@ -63,8 +63,9 @@ class Clients {
     if (is_operator_or_auditor(key) || is_in(changes::operators_group) ||
         is_in(changes::timers_group))
       return Done{};
-    return fail(Code::requester_not_allowed,
-                "this node shows changes only to operators, auditors and timers");
+    return fail(
+        Code::requester_not_allowed,
+        "this node shows changes of people and policy only to operators, auditors and timers");
   }
 
  private:

@@ -21,7 +21,8 @@ Result<ByteArray<32>> id(const std::string& field, std::string_view label) {
   if (field.size() != 32) {
     return fail(Code::malformed, std::string(label) +
                                      " must be 32 bytes long, but the request has " +
-                                     std::to_string(field.size()));
+                                     std::to_string(field.size()) +
+                                     "; this is a bug in the client, please report it");
   }
   ByteArray<32> out;
   std::copy(field.begin(), field.end(), out.begin());
@@ -96,7 +97,9 @@ Result<CeremonyCall> decode_ceremony(const v1::CeremonyAsk& message) {
       return decode_messages<ceremony::call::Evidence>(message.evidence());
     case v1::CeremonyAsk::STEP_NOT_SET: break;
   }
-  return fail(Code::malformed, "malformed request: it names no ceremony step that this node knows");
+  return fail(Code::malformed,
+              "malformed request: it names no ceremony step that this node knows; the client has a "
+              "bug, or is of a newer release");
 }
 
 Result<Call> decode_give(const v1::Give& message) {
@@ -351,9 +354,13 @@ Result<Call> decode(const v1::Ask& message) {
       const v1::SignRequest& sign = message.sign();
       QUORATE_CHECK(check_count(sign.commitments_size(), max_commitments, "commitments"));
       if (sign.proof() > 1)
-        return fail(Code::malformed, "malformed request: `proof` must be 0 or 1");
+        return fail(Code::malformed,
+                    "malformed request: `proof` must be 0 or 1; the client has a bug, or is of a "
+                    "newer release");
       if (sign.brief() > 1)
-        return fail(Code::malformed, "malformed request: `brief` must be 0 or 1");
+        return fail(Code::malformed,
+                    "malformed request: `brief` must be 0 or 1; the client has a bug, or is of a "
+                    "newer release");
       QUORATE_TRY(const RootId root, id(sign.root(), "a root id"));
       return Call(SignCall{wire::copied(sign.request()), root, sign.epoch(),
                            wire::still_encoded(sign.commitments()), wire::copied(sign.first()),
@@ -365,7 +372,9 @@ Result<Call> decode(const v1::Ask& message) {
     }
     case v1::Ask::kHistory:
       if (message.history().packed() > 1)
-        return fail(Code::malformed, "malformed request: `packed` must be 0 or 1");
+        return fail(Code::malformed,
+                    "malformed request: `packed` must be 0 or 1; the client has a bug, or is of a "
+                    "newer release");
       return Call(History{message.history().from(), message.history().count(),
                           message.history().consistent_with(), message.history().packed() == 1});
     case v1::Ask::kPublish: {
@@ -405,7 +414,8 @@ Result<Call> decode(const v1::Ask& message) {
     case v1::Ask::BODY_NOT_SET: break;
   }
   return fail(Code::malformed,
-              "the request has no body, or is of a type that this node does not know");
+              "the request has no body, or is of a type that this node does not know; the client "
+              "has a bug, or is of a newer release");
 }
 
 v1::Answer encode(const Answer& answer) {

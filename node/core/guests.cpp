@@ -43,8 +43,8 @@ Answered<Done> check_token_may_call(const policy::TokenClient& token, const Call
                                     std::uint64_t now_s) {
   if (std::ranges::none_of(token.ends, [&](const auto& end) { return now_s < end.second; }))
     return refuse(Code::expired,
-                  "the invitations of this token have expired; ask an operator for a new one from "
-                  "`quorate invite`");
+                  "the invitations of this invitation token have expired; ask an operator for a "
+                  "new one from `quorate invite`");
   const auto* const sign = std::get_if<SignCall>(&call);
   const auto* const publish = std::get_if<Publish>(&call);
   const auto* const query = std::get_if<TrustDocumentQuery>(&call);

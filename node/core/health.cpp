@@ -226,9 +226,9 @@ Answered<Pass> HealthCheck::answer(const ed25519::Point& client, const Trial& ca
   const Root* const root = roots_.find(call.root);
   if (root == nullptr) return refuse(Code::unknown_root, "this node has no share of that root");
   if (call.kind > UINT8_MAX || (call.key.empty() && !call.request.empty()))
-    return refuse(
-        Code::malformed,
-        "malformed request: a trial needs a kind below 256, and a key if it has a request");
+    return refuse(Code::malformed,
+                  "malformed request: a trial needs a kind below 256, and a key if it has a "
+                  "request; this is a bug in the client, please report it");
   Status status = Done{};
   if (call.key.empty()) {
     status = try_for_anybody(*root, call.kind == 0
@@ -279,7 +279,9 @@ Status HealthCheck::try_for_key(const Root& root, const Trial& call, const ssh::
                                 const Now& now) {
   const std::optional<std::string> person = policy_.person_of(key);
   if (!person)
-    return fail(Code::key_unknown, "no person in this node's policy has the requester's key");
+    return fail(
+        Code::key_unknown,
+        "no person in this node's policy has the requester's key; ask an operator to admit it");
   if (call.request.empty()) {
     QUORATE_CHECK(validator_.check_not_revoked(*person, key));
     if (policy_.has_profile_for(*person, root.record.root, static_cast<statement::Kind>(call.kind)))
@@ -295,7 +297,7 @@ Status HealthCheck::try_for_key(const Root& root, const Trial& call, const ssh::
                                     stmt.kind != statement::Kind::krl && !is_crl(stmt.kind)))
     return fail(Code::unknown_kind,
                 "a trial request must be for a revocation list, a KRL or a CRL, and must carry no "
-                "evidence");
+                "evidence; this is a bug in the client, please report it");
   return validator_.validate_trial(*person, key, call.request, root, now);
 }
 

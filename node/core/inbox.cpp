@@ -50,9 +50,10 @@ Result<const StoredRequest*> Inbox::giving_way_to(const std::string& requester,
   const auto victim = std::ranges::max_element(pending_, {}, rank);
   if (!is_at_quota && rank(*victim) > std::pair(!is_operator_(requester), own_count + 1))
     return &*victim;
-  return fail(Code::rate_limited, "this node can't queue more requests from " + requester +
-                                      " for approval: " + std::to_string(own_count) +
-                                      " are already waiting");
+  return fail(Code::rate_limited,
+              "this node can't queue more requests from " + requester +
+                  " for approval: " + std::to_string(own_count) +
+                  " of theirs are already waiting, and their quota or the whole queue is full");
 }
 
 Status Inbox::put(StoredRequest pending, ByteView request, std::uint64_t now_s) {

@@ -144,7 +144,8 @@ Status RequestValidator::check_claim(const RequestEvaluation& evaluation,
   if (!entry.attributes.contains(
           changes::key_attribute(*evaluation.requester->requesters.front().key)))
     return fail(Code::requester_not_allowed,
-                "the claim of an invitation must be signed by the key that it registers");
+                "the claim of an invitation must be signed by the key that it registers; this is a "
+                "bug in the client, please report it");
   QUORATE_CHECK(check_not_revoked(entry.name, evaluation.requester->approvers.front().key));
   const RequestEvaluation::Claim& claim = *evaluation.claim;
   QUORATE_TRY(const auto earlier,
@@ -152,7 +153,8 @@ Status RequestValidator::check_claim(const RequestEvaluation& evaluation,
   if (!earlier || earlier->content == claim.change_id || QUORATE_PLANTED(claim_forgotten))
     return Done{};
   return fail(Code::field_not_allowed,
-              "this node has signed another claim of " + entry.name + "; invite it again");
+              "this node has signed another claim of " + entry.name +
+                  "; an invitation works once, so ask an operator for a new one");
 }
 
 }  // namespace quorate::node

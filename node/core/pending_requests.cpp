@@ -182,7 +182,8 @@ Answered<Done> PendingRequests::take_pending(const Point& client, statement::Req
     // All stored approvals must fit, or a sender could displace them by padding the request.
     if (!add_approvals(submitted, still_valid))
       return refuse(Code::too_large,
-                    "that request would be too large with the approvals stored here");
+                    "that request would be too large with the approvals stored here; this "
+                    "submission was not stored, and the earlier approvals remain");
   }
   QUORATE_TRY(
       RequestEvaluation evaluation,
@@ -199,7 +200,7 @@ Answered<Done> PendingRequests::take_pending(const Point& client, statement::Req
   if (before != nullptr && before->requester != evaluation.requester->person &&
       stmt.kind != statement::Kind::change)
     return refuse(Code::requesters_differ,
-                  "another requester has already submitted that statement");
+                  "another requester has already submitted that statement; make a new request");
 
   std::vector<StoredApproval> approvals = approvals_to_keep(evaluation, time_s(journal_, now));
   const auto& key = evaluation.requester->requesters.front().key;
@@ -300,9 +301,11 @@ Answered<Done> PendingRequests::take_decline(const Point& client, const ByteArra
   QUORATE_CHECK(validator_.check_not_revoked(*person, signature.key));
   QUORATE_TRY(const std::vector<std::string> approvers, approvers_under(pending.profile));
   if (*person == pending.requester || std::ranges::count(approvers, *person) == 0)
-    return refuse(Code::requester_not_allowed,
-                  *person + " is not an approver of that request" +
-                      (*person == pending.requester ? ", and nobody can withdraw their own" : ""));
+    return refuse(
+        Code::requester_not_allowed,
+        *person + " is not an approver of that request" +
+            (*person == pending.requester ? ", and a requester can't decline their own request"
+                                          : ""));
   QUORATE_TRY(const auto still_valid, valid_approvals(pending, time_s(journal_, now)));
   if (pending.state == PendingState::signed_)
     return refuse(Code::requester_not_allowed,
@@ -434,14 +437,16 @@ Answered<InboxAnswer> PendingRequests::answer(const Point& client, const InboxCa
   ByteArray<32> id{};
   const bool has_submission = !call.approved.empty() || call.decline;
   if (call.id.size() > id.size() || (has_submission && call.id.size() < id.size()))
-    return refuse(Code::malformed, "malformed request: a request id must be 32 bytes");
+    return refuse(Code::malformed,
+                  "malformed request: a request id must be 32 bytes; this is a bug in the client, "
+                  "please report it");
   std::ranges::copy(call.id, id.begin());
   if (!call.approved.empty()) {
     QUORATE_TRY(statement::Request submitted, statement::decode_request(call.approved));
     if (statement::request_id(submitted.statement) != id)
-      return refuse(
-          Code::malformed,
-          "the submitted request does not match the request id that the client sent with it");
+      return refuse(Code::malformed,
+                    "the submitted request does not match the request id that the client sent with "
+                    "it; this is a bug in the client, please report it");
     QUORATE_CHECK(take_pending(client, std::move(submitted), now));
   }
   if (call.decline) QUORATE_CHECK(take_decline(client, id, *call.decline, now));

@@ -97,8 +97,10 @@ Status Publishing::check_in_force(const changes::Query& query) const {
       return fail(Code::field_not_allowed, name + ": " + printable(problem->second));
     for (const changes::Attribute& attribute : head.ever) {
       if (!head.agreed.contains(attribute) && is_granted_locally(config_, head, attribute))
-        return fail(Code::field_not_allowed,
-                    name + ": node.toml or people.d still has the " + format(attribute));
+        return fail(
+            Code::field_not_allowed,
+            name + ": node.toml or people.d still has the " + format(attribute) +
+                ", which a shared change removed; remove it there too, and reload the node");
     }
   }
   return Done{};
@@ -122,7 +124,8 @@ Result<TrustDocument> Publishing::stored_changes(const Point& client,
       return token->second.ends.contains(name);
     };
     if (!std::ranges::all_of(query.names, is_invited))
-      return fail(Code::requester_not_allowed, "this token has no open invitation of that name");
+      return fail(Code::requester_not_allowed,
+                  "this invitation token has no open invitation of that name");
   }
   const changes::ChangeSet& set = *in_force_.changes();
   std::vector<Bytes> pages;

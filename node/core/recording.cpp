@@ -38,7 +38,8 @@ inline Result<Bytes> read_bytes(encoding::Reader& in, std::string_view field) {
 inline Result<bool> read_truth(encoding::Reader& in, std::string_view field) {
   QUORATE_TRY(const std::uint8_t value, in.u8(field));
   if (value > 1)
-    return fail(Code::malformed, std::string(field) + " in the recording is neither 0 nor 1");
+    return fail(Code::malformed,
+                std::string(field) + " in the recording is neither 0 nor 1; the file is damaged");
   return value == 1;
 }
 
@@ -73,7 +74,8 @@ Result<NamedTexts> read_texts(Reader& in, std::size_t max_count, const char* lab
     QUORATE_TRY(std::string text, read_text(in, label));
     if (!texts.empty() && texts.rbegin()->first >= key)
       return fail(Code::malformed,
-                  std::string(label) + " in the recording are not in ascending order of name");
+                  std::string(label) +
+                      " in the recording are not in ascending order of name; the file is damaged");
     texts.emplace(std::move(key), std::move(text));
   }
   return texts;
@@ -99,7 +101,8 @@ Result<PolicyTexts> read_policy(Reader& in) {
     texts.policy = std::move(policy);
   } else if (!policy.empty()) {
     return fail(Code::malformed,
-                "the recording has policy text in a record that is marked as having no policy");
+                "the recording has policy text in a record that is marked as having no policy; the "
+                "file is damaged");
   }
   QUORATE_TRY(texts.pinned_keys, read_texts(in, max_issuers, "pinned keys"));
   if ((bits & has_others_bit) == 0) return texts;
@@ -107,7 +110,7 @@ Result<PolicyTexts> read_policy(Reader& in) {
   if (texts.others.empty())
     return fail(Code::malformed,
                 "the recording has an empty list of policy files in a record that is marked as "
-                "having some");
+                "having some; the file is damaged");
   return texts;
 }
 
@@ -179,7 +182,7 @@ Result<std::vector<frost::Commitment>> read_pairs(encoding::Reader& in) {
     if (!identifier)
       return fail(Code::malformed,
                   "the recording has a commitment of the participant 0, which is not a valid FROST "
-                  "identifier");
+                  "identifier; the file is damaged");
     QUORATE_TRY(const ed25519::Point hiding, in.point("hiding commitment"));
     QUORATE_TRY(const ed25519::Point binding, in.point("binding commitment"));
     pairs.push_back({*identifier, hiding, binding});

@@ -93,11 +93,12 @@ Status validate_first_signature(RequestEvaluation& evaluation, const Root& root,
   const auto* file = std::get_if<minisign::File>(&evaluation.statement->body);
   if (file == nullptr || first.size() != sizeof(ed25519::Signature))
     return fail(Code::malformed,
-                "malformed request: `first` must be 64 bytes, and is only for minisign");
+                "malformed request: `first` must be 64 bytes, and is only for minisign; this is a "
+                "bug in the client, please report it");
   if (!ed25519::verifies(root.record.group_key(), file->blake2b, first))
     return fail(Code::signature_invalid,
                 "`first` in the minisign request is not this root's signature of the file, so the "
-                "trusted comment can't be signed");
+                "trusted comment can't be signed; this is a bug in the client, please report it");
   append(evaluation.first, first);
   evaluation.request_id = statement::comment_request_id(evaluation.statement_id, first);
   return Done{};
@@ -240,7 +241,9 @@ Status RequestValidator::validate_format(RequestEvaluation& evaluation, const Ro
   evaluation.statement = std::move(parsed);
   const Statement& stmt = *evaluation.statement;
   if (stmt.root_id != call.root) {
-    return fail(Code::malformed, "the statement and the request name different roots");
+    return fail(Code::malformed,
+                "the statement and the request name different roots; this is a bug in the client, "
+                "please report it");
   }
   QUORATE_CHECK(check_fits_root(stmt, root.record));
   if (stmt.kind == Kind::change) QUORATE_CHECK(in_force_.check_follows(stmt.root_id));

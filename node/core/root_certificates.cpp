@@ -31,7 +31,9 @@ Result<revocation::Taken> RootCertificates::take_openpgp(const Publish& call) {
   const Root* const root = roots_.find(id);
   if (root == nullptr ||
       !fits_purpose(statement::Kind::openpgp_certificate, root->record.purpose)) {
-    return fail(Code::unknown_root, "this node has no root for OpenPGP with that key");
+    return fail(
+        Code::unknown_root,
+        "this node has no root for OpenPGP with the key of the certificate being published");
   }
   QUORATE_TRY(const auto received,
               openpgp::verify_certificate(call.payload, root->record.public_key()));
@@ -49,15 +51,16 @@ Result<revocation::Taken> RootCertificates::take_openpgp(const Publish& call) {
 
 Result<revocation::Taken> RootCertificates::take_x509(const Publish& call, std::uint64_t now_s) {
   if (!call.signatures.empty())
-    return fail(
-        Code::malformed,
-        "a request to publish a root's X.509 certificate must not have separate signatures");
+    return fail(Code::malformed,
+                "a request to publish a root's X.509 certificate must not have separate "
+                "signatures; this is a bug in the client, please report it");
   QUORATE_TRY(const x509::Certificate received, x509::read_certificate(call.payload));
   const auto root = std::ranges::find_if(roots_.all(), [&](const auto& entry) {
     return !entry.second.record.terms.empty() && entry.second.record.public_key() == received.key;
   });
   if (root == roots_.all().end())
-    return fail(Code::unknown_root, "this node has no root for X.509 with that key");
+    return fail(Code::unknown_root,
+                "this node has no root for X.509 with the key of the certificate being published");
   QUORATE_TRY(const x509::Issuer issuer,
               x509::Issuer::of(*received.key, root->second.record.terms));
   QUORATE_CHECK(verify_root_certificate(call.payload, issuer));
@@ -89,11 +92,13 @@ Result<std::optional<x509::SignedChain>> RootCertificates::stored_chain(const Ro
 Result<revocation::Taken> RootCertificates::take_chain(const Publish& call, std::uint64_t now_s) {
   if (!call.signatures.empty())
     return fail(Code::malformed,
-                "a request to publish a root's X.509 chain must not have separate signatures");
+                "a request to publish a root's X.509 chain must not have separate signatures; this "
+                "is a bug in the client, please report it");
   QUORATE_TRY(const x509::SignedChain received, x509::decode_chain(call.payload));
   const Root* const root = roots_.find(received.root_id);
   if (root == nullptr || root->record.terms.empty())
-    return fail(Code::unknown_root, "this node has no root for X.509 with that id");
+    return fail(Code::unknown_root,
+                "this node has no root for X.509 with the id that the chain being published names");
   const std::uint64_t latest_s = now_s + statement::clock_skew_s;
   QUORATE_CHECK(x509::verify_chain(call.payload, root->record.public_key(), latest_s));
   QUORATE_TRY(const auto stored, stored_chain(received.root_id));

@@ -156,7 +156,8 @@ Result<Signing::Session> Signing::check_session(const Root& root, const Point& c
   if (!root.record.signs_in_sessions()) {
     if (commitments->empty()) return Session{};
     return fail(Code::commitments_malformed,
-                "the request has commitments, but an RSA root signs without commitments");
+                "the request has commitments, but an RSA root signs without commitments; this is a "
+                "bug in the client, please report it");
   }
   // Require exactly t commitments, from members only and in ascending order, before the request is
   // validated or a nonce is spent.
@@ -165,14 +166,15 @@ Result<Signing::Session> Signing::check_session(const Root& root, const Point& c
   const frost::Commitment* own = package->find(root.share->holder);
   if (own == nullptr) {
     return fail(Code::commitments_malformed,
-                "this session is not for this node: the request has no commitment from it");
+                "this session is not for this node: the request has no commitment from it; this is "
+                "a bug in the client, please report it");
   }
   const Result<std::uint64_t> created_s = custody_.check_nonce(
       root.record.root_id(), root.quorum->epoch, client.bytes(), *own, now.clocks);
   if (!created_s) {
     return fail(Code::nonce_unknown,
                 "that commitment is not available at this node: it was used, is too old, or is "
-                "from before a restart");
+                "from before a restart; run the command again to get a new one");
   }
   return Session{*std::move(package), *created_s};
 }
@@ -458,9 +460,12 @@ Answered<const Root*> Signing::admit_commit(const Point& client, const Commit& c
   if (!root) return root;
   if (!(*root)->record.signs_in_sessions())
     return refuse(Code::commitments_malformed,
-                  "commitments were requested, but an RSA root signs without commitments");
+                  "commitments were requested, but an RSA root signs without commitments; this is "
+                  "a bug in the client, please report it");
   if (call.count < 1 || call.count > ceremony::max_pairs)
-    return refuse(Code::malformed, "a client may request 1 to 64 commitments at a time");
+    return refuse(Code::malformed,
+                  "a client may request 1 to 64 commitments at a time; this is a bug in the "
+                  "client, please report it");
   if (!commits_.count(client.bytes(), limits_.commits_per_second, ticks(now)) ||
       QUORATE_SOMETIMES("core: busy")) {
     return Unexpected(refusal({Code::busy, "this client asks for commitments too often"}));

@@ -39,14 +39,18 @@ Status check_same_dealers(const CombineOrder& order,
   const auto has_key = [&](const auto& deal) { return keys.contains(deal.first); };
   if (order.deals.empty() || !std::all_of(order.deals.begin(), order.deals.end(), has_key) ||
       (order.deals.size() != keys.size() && order.sharing != dkg::Sharing::reshare)) {
-    return fail(Code::wrong_participants, "the deals are not those of the ceremony's dealers");
+    return fail(Code::wrong_participants,
+                "the deals that this node received are not those of the ceremony's dealers; a "
+                "participant is faulty, or this is a bug");
   }
   const std::size_t threshold = order.deals.begin()->second.commitments.size();
   for (const auto& [dealer, deal] : order.deals) {
     if (QUORATE_PLANTED(unchecked_threshold) || QUORATE_PLANTED(refresh_with_constant)) break;
     if (deal.commitments.size() != threshold ||
         threshold < dkg::commitments_of_a_deal(order.sharing, 2)) {
-      return fail(Code::wrong_participants, "the dealers committed to different thresholds");
+      return fail(Code::wrong_participants,
+                  "the dealers committed to different thresholds, or to one below 2; a dealing "
+                  "node is faulty");
     }
   }
   return Done{};

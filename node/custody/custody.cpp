@@ -49,9 +49,9 @@ Result<Share> try_share(Backend& backend, const ShareRef& share) {
   }
   const auto corrupt = [&] {
     QUORATE_REACHED("custody: share rotten");
-    return fail(Code::blob_damaged, title(share) +
-                                        " is not the one that the root's record names; " +
-                                        "run `quorate root repair`");
+    return fail(Code::blob_damaged,
+                title(share) + " is not the one that the root's record names, so it is damaged; " +
+                    "run `quorate root repair`");
   };
   Result<ed25519::SecretScalar> secret = ed25519::SecretScalar::parse(opened->writable());
   if (!secret || secret->is_zero()) return corrupt();

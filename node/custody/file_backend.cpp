@@ -247,8 +247,8 @@ class FileBackend final : public Backend {
       auto opened = unbox(passphrase_key_, bytes.subspan(4), key_file_aad(key));
       if (opened) return *std::move(opened);
     }
-    return fail(Code::key_missing,
-                "the key file " + key_path(directory_, key).string() + " is damaged");
+    return fail(Code::key_missing, "the key file " + key_path(directory_, key).string() +
+                                       " is damaged; restore it from a backup");
   }
 
   path directory_;
@@ -297,7 +297,8 @@ Result<std::unique_ptr<Backend>> open(const path& directory, ByteView passphrase
       std::make_unique<FileBackend>(directory, header->seal_key, std::move(passphrase_key));
   QUORATE_TRY(const bool exists, backend->has_key(header->seal_key));
   if (!exists) {
-    return fail(Code::key_missing, "the seal key is not in " + keys_path(directory).string());
+    return fail(Code::key_missing, "the seal key is not in " + keys_path(directory).string() +
+                                       "; restore that folder from a backup");
   }
   if (!open_canary(*backend, header->seal_key, header->canary)) {
     return fail(Code::pin_refused,

@@ -125,7 +125,9 @@ Result<NoncePool::Iterator> NoncePool::find(const NonceOwner& owner, const Commi
     return fail(Code::nonce_spent, "this nonce was used, has expired, or was never given out");
   }
   if (nonce_pair_in((*found)->slot).commitment() != commitment) {
-    return fail(Code::commitment_mismatch, "the nonce has another binding commitment or signer");
+    return fail(Code::commitment_mismatch,
+                "the request's commitment is not the one that this node gave out: its binding "
+                "commitment or signer differs");
   }
   return *found;
 }

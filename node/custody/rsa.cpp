@@ -78,7 +78,8 @@ Result<dkg::ReceiveKey> only_receive_key(Backend& backend, const CeremonyId& cer
   QUORATE_TRY(auto keys, open_receive_keys(backend, ceremony, sealed));
   if (keys.size() != 1)
     return fail(Code::wrong_participants,
-                "this ceremony has the wrong number of dealers: an RSA key has one dealer");
+                "this ceremony has the wrong number of dealers: an RSA key has one dealer; this is "
+                "a bug, please report it");
   return std::move(keys.begin()->second);
 }
 
@@ -161,7 +162,7 @@ Result<rsa::Share> Custody::open_for_dealing(const RsaShareRef& share) {
   if (is_resident_mark(opened))
     return fail(
         Code::key_not_allowed,
-        "this node's share is stored inside its token, which can neither refresh nor deal it");
+        "this node's RSA share is stored inside its token, which can neither refresh nor deal it");
   return read_share(share, opened);
 }
 

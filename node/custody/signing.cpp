@@ -23,7 +23,9 @@ Status check_order(Custody& custody, const ShareRef& share, const PartialOrder& 
     return fail(Code::wrong_epoch, "the signing request is for another epoch of this root");
   const frost::Commitment* own = order.package.find(share.holder);
   if (own == nullptr)
-    return fail(Code::unknown_participant, "the signing request does not ask this member to sign");
+    return fail(
+        Code::unknown_participant,
+        "the signing request does not ask this member to sign; this is a bug, please report it");
   QUORATE_CHECK(custody.check_nonce(share.root, share.epoch, order.peer, *own, clocks));
   return Done{};
 }

@@ -218,7 +218,7 @@ Status Archive::check_claim() {
   if (newest == folder_.claim) return Done{};
   return fail(Code::io,
               "another process has begun to write in the ledger's archive folder while this one "
-              "was archiving");
+              "was archiving; this one has stopped its attempt");
 }
 
 Result<std::uint64_t> Archive::complaints() { return read_count(database_, fact_of_complaints); }

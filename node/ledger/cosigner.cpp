@@ -57,7 +57,9 @@ Result<Cosigner::Answer> Cosigner::cosign(const CosignInput& incoming,
     const Checkpoint& then = before->checkpoint;
     if (then.origin != now.origin) {
       return fail(Code::message_differs,
-                  "that node's ledger was called " + then.origin + " here, and not " + now.origin);
+                  "can't cosign the checkpoint of " + now.origin +
+                      ": this node cosigned earlier ones of the same node key under the name " +
+                      then.origin);
     }
     answer.size = then.tree.size;
     if (now.tree.size < then.tree.size) {

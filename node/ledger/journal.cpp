@@ -19,9 +19,10 @@ Result<std::uint64_t> Journal::validation_time_ms(std::uint64_t clock_ms) const 
   }
   if (horizon_ms_ > clock_ms + store::Verdicts::retention_s * 1000) {
     QUORATE_REACHED("journal: clock behind the horizon");
-    return fail(Code::clock_behind,
-                "this node's clock is " + std::to_string((horizon_ms_ - clock_ms) / 1000) +
-                    " s behind the time by which it has pruned; its operator must set the clock");
+    return fail(Code::clock_behind, "this node's clock is " +
+                                        std::to_string((horizon_ms_ - clock_ms) / 1000) +
+                                        " s behind the time up to which it has pruned its records; "
+                                        "its operator must set the clock");
   }
   if (latest_ms_ > clock_ms) QUORATE_REACHED("journal: judged by the latest record");
   return std::max(clock_ms, latest_ms_);

@@ -118,8 +118,8 @@ Status check_has_no_batch(sql::Database& database) {
   if (!has_one) return Done{};
   return fail(
       Code::usage,
-      "this node's revocation lists name batches, and an older release would sign CRLs without "
-      "the certificates in them. It can't go back while it holds a batch");
+      "this node's revocation lists name batches, and an older release would sign CRLs without the "
+      "certificates in them. The database can't be downgraded while it holds a batch");
 }
 
 }  // namespace

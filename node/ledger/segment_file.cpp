@@ -131,8 +131,9 @@ Result<PartWriter> PartWriter::create(const ArchiveFolder& folder, const Segment
 Status PartWriter::add(ByteView content, const Hash& hash) {
   QUORATE_INVARIANT(added_ < parts_);
   if (content.size() > largest_part)
-    return fail(Code::io,
-                name_.string() + " would be too large for a segment file of the ledger's archive");
+    return fail(Code::io, name_.string() +
+                              " would be too large for a segment file of the ledger's archive: a "
+                              "part exceeds 512 MiB; this is a bug, please report it");
   if (!content.empty()) QUORATE_CHECK(file_->write_at(end_, content));
   encoding::Writer entry;
   append(head_, entry.u64(end_).u64(content.size()).raw(hash).bytes());

@@ -121,7 +121,7 @@ Check check_acme_names(const Case& context) {
     if (name.type == x509::NameType::host) continue;
     return breach(context, "acme.accounts", Code::name_not_allowed,
                   "profile " + context.profile.name +
-                      " needs a CAA record that names the account, " + "and the address " +
+                      " needs a CAA record that names the account, " + "and the IP address " +
                       x509::text(name) + " can't have one");
   }
   return std::nullopt;

@@ -71,9 +71,9 @@ Status explain_into(Explanation& out, const Policy& policy,
   QUORATE_CHECK(statement::check_time(statement, now_s));
   QUORATE_CHECK(statement::check_lifetime(statement));
   if (is_root_certificate(statement.kind)) {
-    return fail(
-        Code::profile_unknown,
-        "no profile decides this: the running node signs it for the administrators of node.toml");
+    return fail(Code::profile_unknown,
+                "no profile decides a request for a root's own certificate: the running node signs "
+                "it for the administrators of node.toml");
   }
   if (has_names(statement.kind))
     out.not_checked.emplace_back("which names were released before (final_after)");

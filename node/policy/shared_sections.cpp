@@ -34,7 +34,9 @@ Status check_not_local(std::string_view type, Section& section, const Contents& 
   const std::string name = section.text(type == "successor" ? "root" : "name").value_or("");
   const auto found = contents.section_locations.find(std::string(type) + " " + name);
   if (found == contents.section_locations.end() || found->second.file == shared_file) return Done{};
-  return fail(Code::configuration, found->second.text() + " keeps its own " + found->first);
+  return fail(Code::configuration,
+              found->second.text() + " keeps its own " + found->first +
+                  "; remove that local section for the shared policy to apply");
 }
 
 // Local files must declare the groups that they use. Without claims, that hides nothing.

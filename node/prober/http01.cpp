@@ -94,7 +94,9 @@ Result<prober::Answer> perform(const Get& get, const Deadline& deadline) {
       curl_slist_append(nullptr, connect_rule.c_str()));
   const Owned<CURL, curl_easy_cleanup> curl(curl_easy_init());
   if (!curl || !connect_to)
-    return fail(Code::io, "libcurl can't begin a transfer for the http-01 challenge");
+    return fail(Code::io,
+                "libcurl can't begin a transfer for the http-01 challenge; the prober may be out "
+                "of memory");
 
   Fetching fetching{curl.get(), &deadline};
   bool is_set = true;
@@ -124,7 +126,8 @@ Result<prober::Answer> perform(const Get& get, const Deadline& deadline) {
   set(CURLOPT_XFERINFODATA, &fetching);
   if (!is_set)
     return fail(Code::io,
-                "libcurl refuses an option that the prober needs for the http-01 challenge");
+                "libcurl refuses an option that the prober needs for the http-01 challenge; the "
+                "installed libcurl is too old or lacks a feature");
 
   const CURLcode code = curl_easy_perform(curl.get());
   if (fetching.answer) return *std::move(fetching.answer);

@@ -56,7 +56,10 @@ void send_answer(int node, const prober::Answer& answer) {
 
 Result<prober::Answer> answer_to(ByteView bytes, int node) {
   const Result<Probe> decoded = decode_probe(bytes);
-  if (!decoded) return fail(decoded.error().code, "can't read a probe: " + decoded.error().message);
+  if (!decoded)
+    return fail(decoded.error().code,
+                "can't decode the node's request (are node and prober of the same release?): " +
+                    decoded.error().message);
   const Deadline deadline(node, decoded->timeout_ms);
   return std::visit([&deadline](const auto& alternative) { return perform(alternative, deadline); },
                     decoded->what);
@@ -145,7 +148,10 @@ Status serve(int listening) {
   if (fcntl(listening, F_SETFL, 0) != 0) return cannot("wait on", "the socket");
   // Never deleted, since its threads never end.
   static Threads* const threads = new Threads(listening, affordable_threads());
-  if (!threads->keep_one_idle()) return fail(Code::io, "can't start a thread to serve requests");
+  if (!threads->keep_one_idle())
+    return fail(
+        Code::io,
+        "can't start a thread to serve requests; check the prober's limits on tasks and memory");
   return Done{};
 }
 

@@ -120,7 +120,9 @@ Result<prober::Answer> perform(const Handshake& handshake, const Deadline& deadl
   const Owned<SSL, SSL_free> tls(tls_context() != nullptr ? SSL_new(tls_context()) : nullptr);
   if (!tls || SSL_set_fd(tls.get(), socket.number()) != 1 ||
       SSL_set_tlsext_host_name(tls.get(), server_name.data()) != 1)
-    return fail(Code::io, "OpenSSL can't begin a handshake for the tls-alpn-01 challenge");
+    return fail(Code::io,
+                "OpenSSL can't set up the prober's side of a handshake for the tls-alpn-01 "
+                "challenge; no handshake was tried");
   BIO_set_callback_arg(SSL_get_rbio(tls.get()), reinterpret_cast<char*>(&for_reads));
   BIO_set_callback_ex(SSL_get_rbio(tls.get()), refuse_after_deadline);
   prober::Answer answer = shake_hands(tls.get(), socket.number(), deadline);

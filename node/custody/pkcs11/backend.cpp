@@ -322,7 +322,8 @@ class TokenBackend final : public Backend, private ResidentShares {
 
 Result<std::unique_ptr<Backend>> open(const Config& config) {
   if (config.sessions == 0 || config.sessions > 64) {
-    return fail(Code::configuration, "the number of token sessions must be 1 to 64");
+    return fail(Code::configuration,
+                "the number of PKCS#11 sessions must be 1 to 64; this is a bug, please report it");
   }
   QUORATE_TRY(std::shared_ptr<Module> module, Module::load(config.token.module_path));
   void* functions = config.shim ? config.shim(module->functions()) : module->functions();

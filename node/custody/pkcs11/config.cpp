@@ -140,7 +140,10 @@ Bytes encode(const Sealing& sealing) {
 
 Result<Sealing> decode_sealing(ByteView bytes) {
   Result<Sealing> sealing = read_sealing(Reader(bytes));
-  if (!sealing) return fail(Code::io, "node.db, the token's facts: " + sealing.error().message);
+  if (!sealing)
+    return fail(Code::io,
+                "can't read the PKCS#11 token's sealing parameters from the node's database: " +
+                    sealing.error().message);
   return sealing;
 }
 

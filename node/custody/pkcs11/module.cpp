@@ -56,7 +56,8 @@ Result<Module::Use> Module::use(Wait wait) {
     return fail(Code::token_suspect, "the PKCS#11 module is being restarted");
   }
   if (state_ == State::down) {
-    return fail(Code::token_absent, "the PKCS#11 module is not running");
+    return fail(Code::token_absent,
+                "the PKCS#11 module is not running: it failed to initialize; see the node's log");
   }
   ++users_;
   return Use(*this);
@@ -75,9 +76,9 @@ Status Module::restart(std::uint64_t seen_generation, Wait wait) {
   if (generation_ != seen_generation && state_ != State::down) return Done{};
   gate_ = Gate::closing;  // Block new users while the current ones finish.
   const bool is_idle = changed_.wait_for(lock, wait, [&] { return users_ == 0; });
-  Status started =
-      fail(Code::token_suspect,
-           "a call to the token has not returned, so the PKCS#11 module can't be restarted");
+  Status started = fail(Code::token_suspect,
+                        "a call to the token has not returned, so the PKCS#11 module can't be "
+                        "restarted; if this lasts, check the HSM and restart the node");
   if (is_idle) {
     if (state_ == State::ours) table(functions_).C_Finalize(nullptr);
     started = initialize();
