@@ -54,7 +54,8 @@ Result<acme::ValidationResult> validation_result_in(const encoding::Signed& answ
   QUORATE_TRY(acme::ValidationResult result,
               acme::verify_validation_result(answer, key, validation.order, validation.name_index));
   if (result.seen.method != validation.method)
-    return fail(Code::malformed, "its validation result has the wrong challenge type");
+    return fail(Code::malformed,
+                "it sent a validation result for another challenge type than the one requested");
   return result;
 }
 

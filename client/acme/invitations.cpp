@@ -28,9 +28,10 @@ Result<Invitation> decode_invitation(std::string_view id, ByteView bytes) {
   Invitation invitation{std::string(id), {}, {}};
   QUORATE_TRY(const std::uint8_t version, in.u8("version"));
   if (version != 1)
-    return fail(Code::malformed, "the invitation file has format version " +
-                                     std::to_string(version) +
-                                     ", and this release reads only version 1");
+    return fail(
+        Code::malformed,
+        "the invitation file has format version " + std::to_string(version) +
+            ", and this release reads only version 1; it is damaged, or from a later release");
   QUORATE_TRY(invitation.terms.name, in.text(invitation_name_limit, "name"));
   QUORATE_TRY(invitation.terms.uses, in.u32("uses"));
   QUORATE_TRY(invitation.terms.until_s, in.u64("until"));

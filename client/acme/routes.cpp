@@ -105,7 +105,9 @@ Reply Engine::serve(HttpCallId http_call, const http::Request& request) {
     return not_found("path; the directory is " + config_.url + "/directory");
   }
   const Profile* profile = path[0] == "p" ? config_.profile(path[1]) : &config_.profiles.front();
-  if (profile == nullptr) return refuse("invalidProfile", 404, "there is no such profile");
+  if (profile == nullptr)
+    return refuse("invalidProfile", 404,
+                  "there is no such profile; check the name after /p/ in the directory URL");
   if (is_open && (request.method == "GET" || request.method == "HEAD")) {
     return serve_open(path, subscriber_in(request));
   }

@@ -148,7 +148,9 @@ Actions Agent::sign(ConnectionId id, const Sign& sign_message, Time now) {
   // front of this one has seen to that already.
   if (!connection.is_key_tool() && connection.program != "quorate" &&
       is_evidence(sign_message.data)) {
-    return refuse(id, "a forwarded agent does not sign requests or approvals for a quorum");
+    return refuse(id,
+                  "a forwarded agent does not sign requests or approvals for a quorum; run "
+                  "`quorate` on the agent's own machine");
   }
   const bool is_ours =
       !sign_message.key.empty() && !is_locked_ &&

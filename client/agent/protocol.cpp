@@ -52,7 +52,7 @@ Result<std::string> namespace_of(ByteView data) {
   constexpr std::string_view magic = "SSHSIG";
   constexpr std::size_t longest = 255;
   if (!text_of(data).starts_with(magic))
-    return fail(Code::malformed, "this is not an SSHSIG message");
+    return fail(Code::malformed, "the data to sign is not an SSHSIG message");
   return ssh::Reader(data.subspan(magic.size())).text(longest, "the namespace");
 }
 
@@ -74,7 +74,7 @@ Result<ByteView> key_of_login(ByteView data) {
   QUORATE_CHECK(in.string(ssh::no_limit, "the service"));
   QUORATE_TRY(const ByteView method, in.string(ssh::no_limit, "the method"));
   if (request != userauth_request || !text_of(method).starts_with("publickey")) {
-    return fail(Code::malformed, "this is not a public key login");
+    return fail(Code::malformed, "the data to sign is not an SSH public key login");
   }
   QUORATE_CHECK(in.u8("whether it is signed"));
   QUORATE_CHECK(in.string(ssh::no_limit, "the algorithm"));
@@ -106,7 +106,8 @@ Result<Message> decode(ByteView message) {
 Result<std::vector<Identity>> decode_identities(ByteView answer) {
   ssh::Reader in(answer);
   QUORATE_TRY(const std::uint8_t first, in.u8("the answer's type"));
-  if (first != type::identities_answer) return fail(Code::malformed, "this is not a list of keys");
+  if (first != type::identities_answer)
+    return fail(Code::malformed, "the upstream agent did not answer with a list of keys");
   QUORATE_TRY(const std::uint32_t count, in.u32("the number of keys"));
   std::vector<Identity> identities;
   for (std::uint32_t i = 0; i < count; ++i) {
@@ -143,8 +144,10 @@ Result<Params> read_params(ByteView data, const ssh::PublicKey& root) {
   auto parsed =
       ssh::ParsedCertificate::parse(ssh::certificate(data, ssh::ed25519_signature_blob({})));
   if (!parsed) {
-    return fail(Code::malformed, "a root does not sign this: " + parsed.error().message +
-                                     "; `ssh-keygen -U -s` needs -n, -V and -z SERIAL");
+    return fail(Code::malformed,
+                "the data for the root to sign is neither an SSHSIG message nor an acceptable SSH "
+                "certificate: " +
+                    parsed.error().message + "; `ssh-keygen -U -s` needs -n, -V and -z SERIAL");
   }
   const auto again = ssh::to_be_signed(parsed->fields, root, parsed->nonce, parsed->serial);
   if (!again || !std::ranges::equal(*again, data)) {

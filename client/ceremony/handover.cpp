@@ -119,7 +119,8 @@ class Carrier {
       const Hash hash = taking.lacking->front();
       if (!delivered.insert(hash).second)
         return fail(Code::malformed,
-                    "the receiving node requests a part of the hand-over that it was already sent");
+                    "the receiving node requests a part of the hand-over that it was already sent; "
+                    "that node is faulty, see its log");
       const std::optional<Bytes> part = fetch_part(hash);
       if (!part) return false;
       taking = nodes_.take(member_, reshare_, {}, *part);

@@ -22,7 +22,8 @@ Result<Leader> Leader::make(Plan plan) {
   for (const Party& party : parties(proposal)) {
     if (!plan.names.contains(party.number)) {
       return fail(Code::not_a_member, "the ceremony's plan has no node name for participant " +
-                                          std::to_string(party.number.number()));
+                                          std::to_string(party.number.number()) +
+                                          "; this is a bug, please report it");
     }
   }
   return Leader(std::move(plan), std::move(proposal));

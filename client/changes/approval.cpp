@@ -124,7 +124,8 @@ Result<std::vector<revocation::Holders>> count_change_holders(
     return revocation::count_holders(snapshot, [&](const home::Node& node) -> Status {
       const auto found = in_force.find(node.identity);
       if (found != in_force.end()) return found->second;
-      return fail(Code::unreachable, "it has only just joined the roster");
+      return fail(Code::unreachable,
+                  "it was not asked, because it joined the roster while this command ran");
     });
   }
 }

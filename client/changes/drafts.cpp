@@ -45,7 +45,7 @@ Status take_second_card(const wire::PersonCard& card, Admission::SecondCard mode
     return fail(Code::usage,
                 card.name +
                     " is admitted already with another kind of card, and the new card is for a " +
-                    std::string(name(card.kind)));
+                    std::string(name(card.kind)) + "; make the new card under another name");
   Attributes card_attributes = entry_of(card, {}).attributes;
   std::erase_if(card_attributes, std::not_fn(is_of_a_card));
   if (mode == Admission::SecondCard::refuse && !std::ranges::includes(person, card_attributes))

@@ -117,7 +117,8 @@ Status check_all_approve(const statement::Statement& first,
   }
   if (missing.empty() || (QUORATE_PLANTED(founded_by_threshold) && signers.size() > missing.size()))
     return Done{};
-  return fail(Code::approval_missing, "this set-up is not signed by " + joined(missing));
+  return fail(Code::approval_missing, "this set-up is not signed by " + joined(missing) +
+                                          " yet; every founding operator must sign it");
 }
 
 Hash quorum_fingerprint(const statement::Statement& first,

@@ -30,7 +30,8 @@ Result<wire::PersonCard> read_offered_card(encoding::Reader& in, wire::CardKind 
   QUORATE_TRY(const ByteView text, in.blob(wire::card_file_limit, "a card"));
   QUORATE_TRY(wire::PersonCard parsed, wire::parse_person_card(text_of(text)));
   if (parsed.kind == kind && parsed.name == name && parsed.keys.size() == 1) return parsed;
-  return fail(Code::malformed, "it lacks the card of " + name);
+  return fail(Code::malformed, "its offer lacks a card for " + name +
+                                   " of the expected kind and with exactly one key");
 }
 
 Result<ReadOffer> decode_offer(const std::string& text, const QuorumSettings& settings,
@@ -47,7 +48,9 @@ Result<ReadOffer> decode_offer(const std::string& text, const QuorumSettings& se
   if (node.card.quorum != settings.quorum || node.card.name != host.name ||
       node.card.address != host.address)
     return fail(Code::malformed, "its node is " + node.card.name + " of " + node.card.quorum +
-                                     " at " + node.card.address.text());
+                                     " at " + node.card.address.text() + ", but you expect " +
+                                     host.name + " of " + settings.quorum + " at " +
+                                     host.address.text());
   QUORATE_TRY(wire::PersonCard person,
               read_offered_card(in, wire::CardKind::person, node.card.operator_name));
   QUORATE_TRY(wire::PersonCard timer,

@@ -93,8 +93,9 @@ CommandResult<Exit> run_settle(const SettleArguments& arguments, const Common& c
                   {"undecided", done.undecided},
                   {"unread", done.unread}});
   if (done.undecided > 0) {
-    console.warn("requests that can't be checked before the next `quorate audit pull`: " +
-                 std::to_string(done.undecided));
+    console.warn(
+        "requests that can't be checked yet (run `quorate audit pull`, then this command again): " +
+        std::to_string(done.undecided));
   }
   for (const std::string& node : done.unread) {
     console.warn("more requests may be unsettled, since the copy of the ledger of " + node +
@@ -102,7 +103,8 @@ CommandResult<Exit> run_settle(const SettleArguments& arguments, const Common& c
   }
   if (done.left == 0) return done.unread.empty() ? Exit::done : Exit::too_few;
   console.warn(
-      "`quorate audit verify` shows those that are left. To accept what can't be revoked, such as "
+      "`quorate audit verify` shows the unsettled requests that are left. To accept what can't be "
+      "revoked, such as "
       "a file's signature, run this again with --reason TEXT");
   return Exit::refused;
 }

@@ -83,7 +83,8 @@ cli::CommandResult<bool> sign_if_for_root(const std::string& name,
   if (!client) {
     const auto home = home::Home::locate({}, home::Environment::of_process());
     if (home && home::is_there(home->roster()))
-      console.warn("not signing with a root: " + client.error().what);
+      console.warn("not signing with a root, so the call goes to the real " + name + ": " +
+                   client.error().what);
     return false;
   }
   const cli::RequestParams request = request_from_environment();
@@ -105,7 +106,9 @@ cli::CommandResult<Done> check_call(const GpgCall& call, statement::Kind kind) {
   if (call.form == GpgCall::Form::message)
     return cli::usage("a root makes only detached signatures", "use --detach-sign");
   if (call.form == GpgCall::Form::clear && kind != statement::Kind::apt)
-    return cli::usage("--clearsign is only for apt's InRelease", "use --detach-sign");
+    return cli::usage(
+        "--clearsign needs a root with the purpose apt, and this root has another purpose",
+        "use --detach-sign");
   if (!call.status_fd.empty() && release::decimal(call.status_fd).value_or(UINT64_MAX) > INT_MAX)
     return cli::usage("--status-fd takes the number of a file descriptor");
   return Done{};
@@ -123,7 +126,7 @@ cli::CommandResult<Done> sign_for(cli::Client& client, const ceremony::EpochReco
     target = file == "-" ? file : file + (call.is_armoured || is_clear ? ".asc" : ".sig");
   const auto overwrite = call.overwrites ? cli::Overwrite::yes : cli::Overwrite::no;
   if (!check_target(target, overwrite))
-    return cli::usage(target + " exists", "--yes overwrites it");
+    return cli::usage(target + " exists", "--yes overwrites it, unless it holds a private key");
 
   QUORATE_TRY(std::string text, home::read_file(file, statement::largest_statement));
   if (is_clear) text = release::without_trailing_blanks(text);
@@ -338,7 +341,7 @@ cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std:
       doubts.push_back("specify the root by its whole fingerprint, " + fingerprint);
   }
   for (const std::string& doubt : doubts)
-    client.observer().warn("not signing with a root: " + doubt);
+    client.observer().warn("not signing with a root, so the call goes to the real gpg: " + doubt);
   return false;
 }
 

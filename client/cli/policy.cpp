@@ -31,7 +31,7 @@ CommandResult<Done> run_editor(const Path& file) {
       os::wait_for(child) == 0)
     return Done{};
   return usage("the editor failed, so nothing was proposed",
-               "set $EDITOR to another editor, or pass an edited policy with --file");
+               "set $VISUAL or $EDITOR to another editor, or pass an edited policy with --file");
 }
 
 CommandResult<ChangeResults> edit_policy(ChangeSession& session, const EditArguments& arguments) {

@@ -52,7 +52,8 @@ CommandResult<Exit> run_request_show(const Path& argument, const Common& common,
     }
     QUORATE_TRY(const std::optional<Path> stored_path, stored_request(client.home(), *digits));
     if (!stored_path || waiting.error().exit == Exit::usage) return Unexpected(waiting.error());
-    console.warn(waiting.error().what + "; this is the home's copy");
+    console.warn(waiting.error().what +
+                 "; showing the copy saved in this client's home, which may be out of date");
     file = *stored_path;
   }
   QUORATE_TRY(const LoadedRequest loaded, load_request(file));

@@ -95,7 +95,7 @@ CommandResult<Exit> run_import(const ImportParams& params, const Common& common,
                                const Console& console) {
   const bool is_here = !params.source.file.empty();
   if (is_here == (params.dealt || !params.dealer.empty()))
-    return usage("say where the key is",
+    return usage("name exactly one source for the key to import",
                  "use either --from FILE, or --dealer KEY for a machine without a network");
   if (!is_here && params.destroys_key) return usage("--destroy-key needs --from FILE");
   if (is_here && params.destroys_key == params.keeps_key && (params.keeps_key || !has_terminal()))

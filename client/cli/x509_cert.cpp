@@ -132,7 +132,8 @@ CommandResult<keys::Wiped> new_passphrase(const std::optional<Path>& file, const
 CommandResult<Path> x509_target(const X509Arguments& arguments, const x509::Applicant& applicant) {
   const X509Subject& subject = arguments.subject;
   if (arguments.request.save && subject.output)
-    return usage("--save writes no certificate", "give -o to `quorate request sign`");
+    return usage("--save writes a request and no certificate, so it takes no -o",
+                 "leave -o out here, and give -o to `quorate request sign` later");
   if (arguments.request.save) return *arguments.request.save;
   if (subject.output) return *subject.output;
   if (!subject.csr && !applicant.names.empty() && x509::is_host(applicant.names.front()))
@@ -212,8 +213,10 @@ CommandResult<Exit> run_renewal(const X509Arguments& arguments, const Common& co
                      : used_as == "client" ? x509::Usages::client
                                            : x509::Usages::both;
   if (arguments.subject != usage_alone)
-    return usage("--renew-in keeps the file's key and names, and writes into it",
-                 "for another key or other names, ask for a new certificate without --renew-in");
+    return usage(
+        "--renew-in keeps the file's key and names, and writes into it, so it takes no -o and no "
+        "options for the key, subject or names",
+        "for another key or other names, ask for a new certificate without --renew-in");
   if (arguments.request.save && !arguments.then.empty())
     return usage("--save only writes the request and renews nothing yet, so --then would not run",
                  "leave --then or --save out");

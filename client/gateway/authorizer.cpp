@@ -127,11 +127,13 @@ std::string revocable_name(const ssh::ParsedCertificate& certificate) {
 Result<SshLogin> read_certificate(std::string_view line, const SshSettings& settings) {
   QUORATE_TRY(const ssh::ParsedCertificate certificate, ssh::ParsedCertificate::parse_line(line));
   if (std::ranges::find(settings.roots, certificate.ca) == settings.roots.end()) {
-    return fail(Code::unknown_root, "the certificate is signed by " + certificate.ca.fingerprint() +
-                                        ", which is not listed in [ssh]");
+    return fail(Code::unknown_root, "the user's SSH certificate is signed by " +
+                                        certificate.ca.fingerprint() +
+                                        ", which is not listed in [ssh] of gateway.toml");
   }
   if (!certificate.signature_valid) {
-    return fail(Code::signature_invalid, "the certificate's signature does not verify");
+    return fail(Code::signature_invalid,
+                "the CA's signature on the user's SSH certificate does not verify");
   }
   if (certificate.fields.type != ssh::CertificateType::user) {
     return fail(Code::malformed,
@@ -139,7 +141,7 @@ Result<SshLogin> read_certificate(std::string_view line, const SshSettings& sett
   }
   for (const ssh::Option& option : certificate.fields.critical) {
     if (!ssh::is_critical_option(option.name) || ssh::is_option_of_others(option.name)) {
-      return fail(Code::option_not_allowed, "the certificate has the critical option " +
+      return fail(Code::option_not_allowed, "the user's SSH certificate has the critical option " +
                                                 option.name + ", which is not supported");
     }
   }

@@ -70,7 +70,7 @@ Result<std::unique_ptr<Memory>> Memory::open(const std::filesystem::path& file, 
     return fail(Code::io, file.string() +
                               " was written by another version of this program: its format is " +
                               std::to_string(found) + ", and this release reads format " +
-                              std::to_string(version));
+                              std::to_string(version) + "; run the release that wrote it");
   }
   QUORATE_TRY(const bool is_current,
               memory->database_->has_row("SELECT 1 FROM sqlite_schema WHERE name = 'browser'"));

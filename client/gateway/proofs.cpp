@@ -22,7 +22,9 @@ namespace {
 Result<PossessedKey> by_dpop(const Question& question, std::uint64_t now_s,
                              std::optional<attestation::DpopProof>& proof) {
   if (!question.original) {
-    return fail(Code::malformed, "a DPoP proof needs the method and URL that it was made for");
+    return fail(Code::malformed,
+                "the DPoP proof can't be checked: the request to the gateway lacks the `method` "
+                "and `url` that the proof was made for");
   }
   QUORATE_TRY(proof,
               attestation::verify_dpop(question.shown.dpop, {question.original->method,
@@ -33,7 +35,8 @@ Result<PossessedKey> by_dpop(const Question& question, std::uint64_t now_s,
 Result<PossessedKey> by_ssh(const Question& question, const ProofContext& proof_context) {
   if (proof_context.challenge.empty()) {
     return fail(Code::expired,
-                "the SSH signature does not match an open challenge of this gateway");
+                "the SSH signature does not match an open challenge of this gateway; fetch a new "
+                "challenge, and sign that");
   }
   return attestation::verify_ssh(bytes_of(question.shown.signature),
                                  {proof_context.audience, proof_context.challenge});
@@ -65,7 +68,9 @@ Result<std::string> name_of_client(ByteView der) {
       (X509_get_extension_flags(read.get()) & (EXFLAG_XKUSAGE | EXFLAG_CA | EXFLAG_CRITICAL)) !=
           EXFLAG_XKUSAGE ||
       X509_check_purpose(read.get(), X509_PURPOSE_SSL_CLIENT, 0) != 1)
-    return fail(Code::option_not_allowed, "is not valid for client authentication");
+    return fail(Code::option_not_allowed,
+                "is not valid for client authentication: it needs the extendedKeyUsage clientAuth, "
+                "and must not be a CA or have unknown critical extensions");
   const X509_NAME* const subject = X509_get_subject_name(read.get());
   const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
   if (at < 0 || X509_NAME_get_index_by_NID(subject, NID_commonName, at) >= 0)

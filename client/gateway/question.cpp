@@ -105,8 +105,9 @@ Result<OriginalRequest> read_ingress(const http::Request& request) {
   QUORATE_TRY(original.host, host_of(std::move(original.host)));
   const std::string_view path = request.path;
   if (path.size() <= ingress_prefix.size() + 1) {
-    return fail(Code::malformed, "`auth-url` must end with the site's name: " +
-                                     std::string(ingress_prefix) + "/$host");
+    return fail(Code::malformed,
+                "the ingress-nginx annotation `auth-url` must end with the site's name: " +
+                    std::string(ingress_prefix) + "/$host");
   }
   QUORATE_TRY(const std::string site, host_of(std::string(path.substr(ingress_prefix.size() + 1))));
   if (original.host != site && !original.host.starts_with(site + ":")) {
@@ -145,7 +146,8 @@ Result<OriginalRequest> read_original(const http::Request& request, Endpoint end
 Result<Bytes> attestation_bytes(std::string_view base64url) {
   Result<Bytes> bytes = attestation::from_url_base64(base64url, attestation::Padding::forbidden);
   if (bytes) return bytes;
-  return fail(Code::malformed, "the attestation is not canonical base64url without padding");
+  return fail(Code::malformed,
+              "the attestation that the client sent is not canonical base64url without padding");
 }
 
 // `malformed`, and the errors of `find`.
@@ -226,7 +228,7 @@ Result<std::string> text(const json& object, const char* member, std::string_vie
   if (found == object.end() || !found->is_string() ||
       found->get_ref<const std::string&>().empty()) {
     return fail(Code::malformed,
-                std::string(where) + "`" + member + "` is missing, or not a string");
+                std::string(where) + "`" + member + "` is missing, empty, or not a string");
   }
   return found->get<std::string>();
 }
@@ -359,7 +361,9 @@ Result<OriginalRequest> OriginalRequest::of(std::string method, std::string_view
   const std::size_t after_scheme = url.find("://");
   const std::size_t slash = after_scheme == url.npos ? url.npos : url.find('/', after_scheme + 3);
   if (slash == url.npos)
-    return fail(Code::malformed, "the request's `url` must have the form SCHEME://HOST/PATH");
+    return fail(Code::malformed,
+                "the original request's URL (`url`, or the header X-Original-URL) must have the "
+                "form SCHEME://HOST/PATH");
   OriginalRequest original;
   original.method = std::move(method);
   original.scheme = url.substr(0, after_scheme);

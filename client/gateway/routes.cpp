@@ -418,9 +418,9 @@ Result<const Route*> find_route(const std::vector<Route>& routes, std::string_vi
   };
   if (!all.empty() && std::ranges::all_of(all, is_like_first)) found = all.front();
   if (found == nullptr)
-    return fail(
-        Code::malformed,
-        "applications can interpret this path in several ways, which need different permissions");
+    return fail(Code::malformed,
+                "the request's path is ambiguous: applications can interpret it in several ways, "
+                "which need different permissions; send a normalized path");
   all.push_back(found);
   const auto refuses_slashes = [](const Route* route) {
     return route != nullptr && !route->takes_escaped_slashes;

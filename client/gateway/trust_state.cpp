@@ -37,7 +37,8 @@ Result<Policy> load_policy(const Config& config, const PolicySource& source,
   if (!config.needs_bundle) {
     return fail(Code::configuration, source.file +
                                          " lists no roots: they come from the trust bundle, which "
-                                         "gateway.toml disables (not_demanded)");
+                                         "gateway.toml disables; list the roots in the policy, or "
+                                         "take `bundle` out of not_demanded");
   }
   if (trust == nullptr || trust->chain().links().empty()) {
     return fail(Code::configuration,
@@ -84,7 +85,9 @@ Result<TrustTracker::Taken> TrustTracker::take_bundle(std::string_view text) {
   const statement::BundleContents& bundle = chain_.links().back().contents;
   const statement::TrustRoot* root = bundle.find(bundle.revocation_root);
   if (root == nullptr || !root->key) {
-    return fail(Code::malformed, "the trust bundle names no root for its revocation list");
+    return fail(Code::malformed,
+                "the trust bundle that the quorum published names no root with a public key for "
+                "its revocation list");
   }
   follow(*root, bundle.revocation_list);
   return Taken::newer;
@@ -144,7 +147,8 @@ Result<TrustTracker::Taken> TrustTracker::take_batch(ByteView bytes) {
   QUORATE_TRY(statement::Batch batch, statement::decode_batch(bytes));
   if (batch.root_id != wanted->second)
     return fail(Code::malformed,
-                "the batch belongs to a different root than the revocation list says");
+                "the quorum's revocation list names this batch of revocations under a different "
+                "root than the batch itself does");
   std::erase_if(batches_, [&](const auto& entry) { return !named.contains(entry.first); });
   batches_.emplace(hash, std::make_shared<const statement::Batch>(std::move(batch)));
   return Taken::newer;

@@ -96,7 +96,8 @@ Result<AppendFile> AppendFile::open(const Path& path, std::uint64_t size, IfShor
   const auto found = static_cast<std::uint64_t>(status.st_size);
   if (found < size && shorter == IfShorter::refuse) {
     return fail(Code::io, display(path) + " has only " + std::to_string(found) + " of the " +
-                              std::to_string(size) + " bytes that were written to it");
+                              std::to_string(size) +
+                              " bytes that were written to it: the file was truncated");
   }
   const std::uint64_t used = std::min(found, size);
   if (::ftruncate(file.number(), static_cast<off_t>(used)) != 0 ||
@@ -131,7 +132,8 @@ Result<FileReader> FileReader::open(const Path& path, std::uint64_t limit) {
 }
 
 Status FileReader::begin_at(std::uint64_t offset) {
-  if (offset > left_) return fail(Code::io, display(path_) + " ends too early");
+  if (offset > left_)
+    return fail(Code::io, display(path_) + " ends too early: the file is truncated or damaged");
   if (::lseek(file_.number(), static_cast<off_t>(offset), SEEK_SET) < 0)
     return cannot("read", path_);
   left_ -= offset;
@@ -149,12 +151,14 @@ Status FileReader::fill() {
   } while (bytes_read < 0 && errno == EINTR);
   buffer_.resize(old_size + static_cast<std::size_t>(std::max<ssize_t>(bytes_read, 0)));
   if (bytes_read < 0) return cannot("read", path_);
-  if (bytes_read == 0) return fail(Code::io, display(path_) + " ends too early");
+  if (bytes_read == 0)
+    return fail(Code::io, display(path_) + " ends too early: the file is truncated or damaged");
   return Done{};
 }
 
 Result<ByteView> FileReader::read(std::size_t size) {
-  if (size > left_) return fail(Code::io, display(path_) + " ends too early");
+  if (size > left_)
+    return fail(Code::io, display(path_) + " ends too early: the file is truncated or damaged");
   while (buffer_.size() - used_ < size) QUORATE_CHECK(fill());
   const ByteView bytes = ByteView(buffer_).subspan(used_, size);
   used_ += size;
@@ -169,7 +173,8 @@ Result<Bytes> FileReader::read_at(std::uint64_t offset, std::size_t size) const 
                                        static_cast<off_t>(offset + done));
     if (bytes_read < 0 && errno == EINTR) continue;
     if (bytes_read < 0) return cannot("read", path_);
-    if (bytes_read == 0) return fail(Code::io, display(path_) + " ends too early");
+    if (bytes_read == 0)
+      return fail(Code::io, display(path_) + " ends too early: the file is truncated or damaged");
     done += static_cast<std::size_t>(bytes_read);
   }
   return bytes;
@@ -180,8 +185,9 @@ Result<ByteView> FileReader::read_blob(std::size_t limit) {
   const std::size_t size = std::size_t{length[0]} << 24 | std::size_t{length[1]} << 16 |
                            std::size_t{length[2]} << 8 | std::size_t{length[3]};
   if (size > limit) {
-    return fail(Code::malformed, display(path_) + " holds an entry of " + std::to_string(size) +
-                                     " bytes, and none has more than " + std::to_string(limit));
+    return fail(Code::malformed, display(path_) + " is damaged: it holds an entry of " +
+                                     std::to_string(size) + " bytes, and the limit is " +
+                                     std::to_string(limit));
   }
   return read(size);
 }

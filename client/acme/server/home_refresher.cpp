@@ -311,7 +311,9 @@ void HomeRefresher::log_line(Log::Level level, std::string_view line) const {
 void HomeRefresher::explain(const CommandError& error) const { warn(in_one_line(error)); }
 
 CommandResult<Done> HomeRefresher::confirm(const operations::Question& /*question*/) const {
-  return operations::usage("a service can't prompt for confirmation");
+  return operations::usage(
+      "the ACME front end reached a step that needs confirmation, but a service can't prompt; this "
+      "is a bug, please report it");
 }
 
 }  // namespace quorate::front_end

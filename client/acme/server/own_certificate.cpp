@@ -65,8 +65,9 @@ operations::CommandResult<OwnCertificate> request_own_certificate(
   const Status written =
       home::write_parts(file, {chain, key.pem.expose_text()}, 0600, home::Existing::replace);
   if (!written)
-    client.observer().warn("can't save the front end's new certificate: " +
-                           written.error().message);
+    client.observer().warn(
+        "the front end uses its new TLS certificate, but can't save it for the next start: " +
+        written.error().message);
   QUORATE_TRY(OwnCertificate own, own_certificate_of({chain, key.pem.expose_text()}));
   return own;
 }

@@ -128,7 +128,8 @@ Status QuorumLinks::begin(Waiting waiting) {
   RequestSignature& call = waiting.call;
   const std::uint64_t now_ms = rpc::NodeConnections::now_ms();
   if (now_ms >= waiting.until_ms)
-    return fail(Code::busy, "too many orders are waiting to be signed");
+    return fail(Code::busy,
+                "too many orders are waiting to be signed, and this one timed out in the queue");
   const auto root = roots_.find(call.root);
   std::set<ed25519::Point> validators;
   for (const NodeKey& node : call.validators) {
@@ -136,8 +137,8 @@ Status QuorumLinks::begin(Waiting waiting) {
   }
   if (root == roots_.end() || validators.empty())
     return fail(Code::unknown_root,
-                "the front end no longer knows the order's root, or any of the nodes that "
-                "validated the order");
+                "the front end no longer knows the order's root, or knows none of the nodes that "
+                "validated the order; place a new order");
   const ceremony::EpochRecord& record = root->second.record;
   auto signing = std::make_unique<rpc::Signing>(*quick_, record, std::move(validators));
   signing::Task task{record, quorum_, signing->names(), call.request_id,

@@ -96,7 +96,9 @@ Result<std::uint64_t> Logins::returned(const std::string& browser, const std::st
   Login* login = id ? at(*id, Step::away) : nullptr;
   if (login == nullptr || now.steady_ms >= login->until_ms || login->browser != browser ||
       login->site != &site || !is_same(login->flow.state, returned.state)) {
-    return fail(Code::expired, "this browser has no pending login that matches this response");
+    return fail(Code::expired,
+                "this browser has no pending login that matches the identity provider's response: "
+                "it expired, was used already, or began elsewhere; log in again");
   }
   QUORATE_TRY(const oidc::Endpoints endpoints, provider_.endpoints(now));
   // Whatever comes next, this state has served.

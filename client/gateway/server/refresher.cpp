@@ -168,7 +168,10 @@ Status Refresher::fetch_batch(const statement::Hash& hash, TrustUpdates& update)
   const std::string name = "batch-" + to_hex(hash);
   QUORATE_TRY(const std::string text, read_trust(name));
   if (statement::batch_hash(bytes_of(text)) != hash)
-    return fail(Code::malformed, name + " is damaged: it has another hash");
+    return fail(Code::malformed,
+                name +
+                    " is damaged: this batch of revocations does not have the hash in its name; "
+                    "publish an intact copy where the gateway fetches it");
   const auto accepted = trust_->take_batch(bytes_of(text));
   if (!accepted) return fail(accepted.error().code, name + ": " + accepted.error().message);
   if (*accepted == TrustTracker::Taken::nothing) return Done{};

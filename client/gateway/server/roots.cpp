@@ -89,8 +89,9 @@ Result<Bytes> write(const Params& params, const std::string& audience, const Cho
   const attest::AgreedConstraints& constraints = choice.terms;
   const auto subject = statement::Template::parse(constraints.subject);
   if (!subject) {
-    return fail(Code::malformed, "the nodes use the subject template " + constraints.subject +
-                                     ", which this gateway does not understand");
+    return fail(Code::malformed,
+                "the nodes use the subject template " + constraints.subject +
+                    ", which this gateway does not understand; they may run a later release");
   }
   attest::Params out;
   QUORATE_TRY(out.person, subject->fill(params.identity));

@@ -67,7 +67,7 @@ Result<std::optional<login::Settings>> read_login(Config& config) {
       (!config.trust || config.trust->quorum.empty() || !config.needs_revocation))
     return fail(Code::configuration,
                 "[login]: a `life` of more than 1h needs `quorum` in [trust], whose nodes confirm "
-                "the revocation list");
+                "the revocation list, and no `revocation` in not_demanded");
   config.provider_names[settings.provider.identifier] = settings.provider.name;
   return std::optional(std::move(settings));
 }
@@ -103,7 +103,7 @@ class LogBook final : public GatewayObserver {
     ++turned_away_;
     if (now_s == last_s_) return;
     last_s_ = now_s;
-    spdlog::warn("{} answered with 503: the gateway is busy or can't check access",
+    spdlog::warn("{} request(s) answered with 503: the gateway is busy or can't check access",
                  std::exchange(turned_away_, 0));
   }
   void alarm(const std::string& message) override { spdlog::error("{}", message); }
@@ -173,7 +173,8 @@ Status Process::open_status(const fs::path& folder) {
               net::resolve(settings.listen->host, settings.listen->port));
   if (!endpoint.address.address().is_loopback()) {
     return fail(Code::configuration,
-                "[status] listens on a loopback address only, not on " + settings.listen->host);
+                "gateway.toml: [status] listens on a loopback address only, not on " +
+                    settings.listen->host);
   }
   QUORATE_TRY(status_server_, net::Server::open(io_, {endpoint.address}, status_->endpoint()));
   spdlog::info("status page on {}", endpoint.text());

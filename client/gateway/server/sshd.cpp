@@ -373,7 +373,9 @@ Result<std::string> principals(const SshdQuestion& question) {
   // A relative one would be found wherever sshd happens to stand.
   if (!question.socket.is_absolute() ||
       question.socket.native().size() >= sizeof(sockaddr_un::sun_path)) {
-    return fail(Code::usage, "expected the gateway's socket, as in /run/quorate-gateway/socket");
+    return fail(Code::usage,
+                "expected the gateway's socket as an absolute path of at most 107 bytes, as in "
+                "/run/quorate-gateway/socket");
   }
   const auto unreachable = [&](const boost::system::error_code& error) {
     return fail(Code::unreachable,

@@ -138,7 +138,8 @@ class Init {
   CommandResult<Done> take_site() {
     if (!options_.removed_site.empty()) {
       QUORATE_TRY(const attestation::Site site, attestation::parse_site(options_.removed_site));
-      if (setup_.sites.erase(site.url) == 0) return usage("this gateway has no site " + site.url);
+      if (setup_.sites.erase(site.url) == 0)
+        return usage("this gateway has no site " + site.url + " to remove");
     }
     if (options_.site.empty()) return Done{};
     QUORATE_TRY(const attestation::Site site, attestation::parse_site(options_.site));
@@ -180,7 +181,9 @@ class Init {
       return usage("a gateway needs --from, --proxy and a --site",
                    "`quorate-gateway init --help` has an example");
     if (!is_made_of(joined(setup_.scopes, ""), Letters::any_case, "._-:/"))
-      return usage("--scope takes one scope, such as groups");
+      return usage(
+          "--scope takes one scope of letters, digits and ._-:/, such as groups; repeat the option "
+          "for more");
     request_ = {
         "", setup_.group, setup_.issuer_url, setup_.client_id, setup_.claims, setup_.email_domains,
         {}};
@@ -202,7 +205,8 @@ class Init {
     if (!options_.secret_file.empty()) {
       QUORATE_TRY(secret_, login::read_client_secret(options_.secret_file));
     } else if (setup_.client_id != before_.client_id) {
-      return usage("give --secret-file, with the secret of the client " + setup_.client_id);
+      return usage("give --secret-file, with the secret of the OpenID Connect client " +
+                   setup_.client_id);
     }
     return Done{};
   }
@@ -259,7 +263,7 @@ class Init {
         if (is_first) first_profiles_.insert(profile.sha256);
         if (!first_profiles_.contains(profile.sha256))
           return usage("its profile " + profile.name + " differs from that of " +
-                       setup_.quorums.front().name);
+                       setup_.quorums.front().name + "; both quorums need the same profile");
         if (is_first && is_for_browsers) setup_.issuer_name = profile.issuer;
         // A key that the policy lists is changed only by editing that.
         if (quorum.key.empty() || before_.quorums.size() < 2)
@@ -268,7 +272,7 @@ class Init {
                   ->record.root_id());
         return Done{};
       }
-      return usage("it has not admitted this card for " + site.url);
+      return usage("it has not admitted this gateway's card for " + site.url);
     };
     for (const attestation::Site& site : request_.sites) {
       if (!setup_.group.empty()) QUORATE_CHECK(find(site, false));
