@@ -74,7 +74,9 @@ Result<ed25519::SigningKey> parse(const Path& path, const SecretBytes<hex_size +
                      &length, nullptr) != 0 ||
       length != 32) {
     return fail(Code::configuration,
-                path.string() + ":1: expected the key's seed, 64 hex digits, and nothing else");
+                path.string() +
+                    ":1: expected the key's seed, 64 hex digits, and nothing else; this identity "
+                    "key file is damaged, so restore it from a backup");
   }
   return ed25519::SigningKey(seed);
 }

@@ -46,16 +46,19 @@ Result<ceremony::EpochRecord> decode(const Path& path, std::string_view name,
   const Result<Bytes> bytes = from_hex(content);
   if (!bytes) {
     return fail(Code::configuration,
-                path.string() + ":1: expected an epoch record in hex: " + bytes.error().message);
+                path.string() + ":1: expected an epoch record in hex: " + bytes.error().message +
+                    "; this pinned root's file is damaged, or from a newer release");
   }
   Result<ceremony::EpochRecord> record = ceremony::decode_epoch_record(*bytes);
   if (!record) {
     return fail(Code::configuration,
-                path.string() + ":1: expected an epoch record in hex: " + record.error().message);
+                path.string() + ":1: expected an epoch record in hex: " + record.error().message +
+                    "; this pinned root's file is damaged, or from a newer release");
   }
   if (record->root != name) {
     return fail(Code::configuration, path.string() + ":1: expected the record of a root called " +
-                                         std::string(name) + ", found that of " + record->root);
+                                         std::string(name) + ", found that of " + record->root +
+                                         "; the file was renamed or overwritten");
   }
   return record;
 }
@@ -104,10 +107,10 @@ Result<bool> KnownRoots::is_new_record(const ceremony::EpochRecord& record) cons
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> others, list());
     for (const ceremony::EpochRecord& other : others) {
       if (other.root_id() != record.root_id() || other.root == record.root) continue;
-      return fail(
-          Code::not_pinned,
-          "WARNING: the root " + record.root + " has the key of the root " + other.root +
-              ", which this client trusts. Whoever held that key may have imported it twice");
+      return fail(Code::not_pinned, "WARNING: the root " + record.root +
+                                        " has the key of the root " + other.root +
+                                        ", which this client trusts. Whoever held that key may "
+                                        "have imported it twice, so the new root is not pinned");
     }
     return true;
   }
@@ -266,8 +269,8 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
                                         std::string(name) + " (" + counts +
                                         "): ask their operators which one is theirs");
   }
-  return fail(Code::too_few_nodes,
-              "too few nodes vouch for the root " + std::string(name) + ": " + counts);
+  return fail(Code::too_few_nodes, "too few nodes vouch for the root " + std::string(name) + ": " +
+                                       counts + "; `quorate status` shows which nodes answer");
 }
 
 Imported agreed_import(const ceremony::EpochRecord& record,

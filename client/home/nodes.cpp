@@ -14,7 +14,9 @@ namespace v1 = wire::v1;
 namespace {
 
 Unexpected<Error> other_answer() {
-  return fail(Code::malformed, "its response does not match the request");
+  return fail(
+      Code::malformed,
+      "its response does not match the request; the node is faulty, or runs another release");
 }
 
 Status check_answer(const Result<v1::Answer>& answer, v1::Answer::BodyCase expected) {

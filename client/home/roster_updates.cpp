@@ -396,9 +396,9 @@ Result<std::string> hand_out(const home::Roster& written, const home::Learned& l
   std::erase_if(voters, [](const home::RosterNode& node) { return node.is_retired; });
   for (const home::RosterNode& node : voters) {
     if (const home::RosterNode* const rival = rival_of(node, voters))
-      return fail(Code::configuration,
-                  node.name + " and " + rival->name +
-                      " have the same address or key, so a roster can't hold both");
+      return fail(Code::configuration, node.name + " and " + rival->name +
+                                           " have the same address or key, so a roster can't hold "
+                                           "both; ask their operators which is right");
   }
   leave_out(
       [&](const home::RosterNode& node) {

@@ -161,9 +161,9 @@ Status TrustFolder::copy_batches(const TrustFolder& from, const attestation::Env
     if (read_batch(name.hash)) continue;
     const std::optional<Bytes> bytes = from.read_batch(name.hash);
     if (!bytes) {
-      return fail(Code::batch_missing,
-                  display(from.batch(name.hash)) +
-                      " is missing or damaged, and the revocation list names it");
+      return fail(Code::batch_missing, display(from.batch(name.hash)) +
+                                           " is missing or damaged, and the revocation list names "
+                                           "it; copy the list again with all its batch files");
     }
     QUORATE_CHECK(write_batch(name.hash, *bytes));
   }
@@ -212,7 +212,10 @@ Status TrustStore::read_chain() {
   while (!text.empty() && text.back() == '\n') text.pop_back();
   const auto first = from_hex_exactly<32>(text);
   if (!first) {
-    return fail(Code::configuration, first_file().string() + ":1: expected 64 hex digits");
+    return fail(
+        Code::configuration,
+        first_file().string() +
+            ":1: expected 64 hex digits, the hash of the first trust bundle; the file is damaged");
   }
   chain_.emplace(*first);
   QUORATE_TRY(const std::vector<Envelope> bundles, folder_.bundles());

@@ -245,8 +245,9 @@ Status Index::extend(IndexHead head, const audit::Path& folder, const Progress& 
     while (frontier.size() < wanted.size() && rows.size() < rows_per_file) {
       QUORATE_TRY(const std::optional<Bytes> bytes, leaves.next());
       if (!bytes)
-        return fail(Code::malformed,
-                    "the local copy of the ledger has fewer records than were pulled");
+        return fail(
+            Code::malformed,
+            "the local copy of the ledger has fewer records than were pulled, so it is damaged");
       const audit::DecodedLeaf leaf(*bytes);
       frontier.add(leaf.hash);
       QUORATE_CHECK(builder.add_next(leaf, rows));
@@ -275,7 +276,8 @@ Status Index::extend(IndexHead head, const audit::Path& folder, const Progress& 
     if (progress && head.end < wanted.size()) progress(head.end);
   }
   if (frontier != wanted)
-    return fail(Code::malformed, "its records are not those that were pulled");
+    return fail(Code::malformed,
+                "its records are not those that were pulled, so the local copy is damaged");
   return Done{};
 }
 
@@ -380,7 +382,8 @@ Result<Bytes> Index::read_leaf(std::uint32_t number, audit::Texts& texts) const 
       files_, [&](const IndexFile& candidate) { return candidate.head().end <= number; });
   const auto changed = [&] {
     return fail(Code::malformed,
-                "record " + std::to_string(number) + " has changed since it was pulled");
+                "record " + std::to_string(number) +
+                    " has changed since it was pulled, so the local copy or its index is damaged");
   };
   if (file == files_.end()) return changed();
   const std::uint32_t tag = tag_of_record(number);

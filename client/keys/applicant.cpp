@@ -288,7 +288,8 @@ Result<IssuingCa> succeeding_ca(Holder holder, X509* old, DeclaredFields& fields
   QUORATE_TRY(Constraints constraints, constraints_of(old));
   if (constraints.scope.empty())
     return fail(Code::usage,
-                "it is a CA without name constraints: request a new certificate with --issuing and "
+                "it is a CA without name constraints, which can't be renewed: request a new "
+                "certificate with --issuing and "
                 "--scope");
   std::erase(fields.other_extensions, "nameConstraints");
   for (const Name& name : fields.names) fields.lost.push_back(text(name));
@@ -352,7 +353,8 @@ Result<Leaf> make_leaf(Applicant& applicant, const Validity& validity, const Sco
   leaf.usages = applicant.usages.value_or(is_server ? Usages::server : Usages::client);
   if (has_server(leaf.usages) && !has_host && (is_host || !has(NameType::uri))) {
     if (common_name.empty())
-      return fail(Code::usage, "a server needs a host or an address: --name gives one");
+      return fail(Code::usage,
+                  "a server certificate needs a host name or an IP address: --name gives one");
     Result<Name> host = typed_name(common_name);
     if (!host)
       return fail(Code::usage, host.error().message +
@@ -362,7 +364,8 @@ Result<Leaf> make_leaf(Applicant& applicant, const Validity& validity, const Sco
   }
   if (!has_server(leaf.usages) && common_name.empty() && !has(NameType::uri) && !has(NameType::upn))
     return fail(Code::usage,
-                "it names nobody: identify a client with --common-name, --uri or --upn, or a "
+                "the requested certificate names nobody: identify a client with --common-name, "
+                "--uri or --upn, or a "
                 "server with --name and without --usage client");
   if (!applicant.has_exact_subject)
     set_common_name(leaf.holder.subject, fitted_common_name(applicant, leaf));
@@ -439,7 +442,7 @@ Result<Successor> successor_of(ByteView certificate, const Validity& validity,
   Result<DeclaredFields> fields = read_fields(certificate);
   if (!fields) return fail(Code::usage, fields.error().message);
   const auto old = decoded<X509, d2i_X509, X509_free>(certificate);
-  if (!old) return fail(Code::usage, "it is not a certificate");
+  if (!old) return fail(Code::usage, "OpenSSL can't parse the certificate to be renewed");
   const Result<ssh::PublicKey> key = key_in(X509_get_X509_PUBKEY(old.get()));
   if (!key) return fail(Code::usage, key.error().message);
 

@@ -106,7 +106,9 @@ Result<std::string> description_of(ByteView der) {
   const auto certificate = decoded<X509, d2i_X509, X509_free>(der);
   const Owned<BIO, BIO_free_all> text(BIO_new(BIO_s_mem()));
   if (!certificate || !text || X509_print(text.get(), certificate.get()) != 1)
-    return fail(Code::malformed, "OpenSSL can't parse or print the new certificate");
+    return fail(
+        Code::malformed,
+        "OpenSSL can't parse or print the new certificate; this is a bug, please report it");
   std::string out(BIO_ctrl_pending(text.get()), '\0');
   BIO_read(text.get(), out.data(), static_cast<int>(out.size()));
   return out;
@@ -165,7 +167,8 @@ Result<Chain> ordered_chain(std::vector<Bytes> certificates,
   });
   if (next == left.end())
     return fail(Code::usage, key ? "none of the certificates in the file is for the root's key"
-                                 : "it holds several certificates of one CA: give the newest");
+                                 : "it holds several certificates of one CA, or CAs that certify "
+                                   "each other: give only the newest of each");
   Chain chain;
   while (next != left.end()) {
     chain.certificates.push_back(std::move(*next));

@@ -124,7 +124,7 @@ Result<ExistingCa> read_existing_ca(ByteView file, std::uint64_t now_s) {
   if (now_s < read->validity.valid_after || now_s >= read->validity.valid_before)
     return fail(
         Code::usage,
-        "the certificate has expired, or is not valid yet: renew it first, or make a new root");
+        "the CA certificate has expired, or is not valid yet: renew it first, or make a new root");
   if (!read->key ||
       (read->key->kind() != ssh::KeyKind::rsa && read->key->kind() != ssh::KeyKind::ed25519))
     return fail(Code::usage,
@@ -153,12 +153,14 @@ Result<std::vector<Serial>> read_old_crl(ByteView file, const Issuer& issuer, st
   const ErrorQueueEmptied emptied;
   QUORATE_TRY(const Bytes der, only_document(crl_label, file));
   const auto crl = decoded<X509_CRL, d2i_X509_CRL, X509_CRL_free>(der);
-  if (!crl) return fail(Code::usage, "the CRL is damaged");
+  if (!crl) return fail(Code::usage, "the CRL is damaged: copy or export it from the CA again");
   const Bytes by = encoded<i2d_X509_NAME>(X509_CRL_get_issuer(crl.get()));
   if (!is_same_subject(by, issuer.terms.subject))
     return fail(Code::usage, "it is the CRL of another CA: " + subject_text(by));
   if (!is_signed_by(der, issuer.key))
-    return fail(Code::usage, "it is not signed by the key of the CA's certificate");
+    return fail(Code::usage,
+                "it is not signed by the key of the CA's certificate: give a CRL that the CA made "
+                "with that key");
   QUORATE_CHECK(check_is_whole(crl.get()));
   QUORATE_CHECK(check_is_current(crl.get(), now_s));
   const auto* const entries = X509_CRL_get_REVOKED(crl.get());

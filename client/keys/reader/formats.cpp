@@ -266,7 +266,7 @@ Unexpected<Error> too_costly(std::string_view command) {
 
 Unexpected<Error> locked(const Passphrase& tried) {
   return tried ? fail(Code::pin_refused, "wrong passphrase")
-               : fail(Code::pin_missing, "the key has a passphrase");
+               : fail(Code::pin_missing, "the key has a passphrase, and none was given");
 }
 
 Result<Key> key_in_file(ByteView content, const Passphrase& passphrase, std::string_view choice) {

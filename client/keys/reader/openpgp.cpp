@@ -147,7 +147,9 @@ Result<KeyParts> numbers_in(ByteView packet) {
   QUORATE_TRY(ByteView seed, next_mpi(in));
   while (seed.size() > 32 && seed.front() == 0) seed = seed.subspan(1);
   if (protection != 0 || point.size() != 33 || seed.size() > 32) {
-    return fail(Code::malformed, "the OpenPGP key packet does not hold a valid Ed25519 key");
+    return fail(Code::malformed,
+                "the OpenPGP key packet does not hold a valid Ed25519 key: export it again with "
+                "`gpg --export-secret-keys`");
   }
   return KeyParts{seed, point.subspan(1)};
 }
@@ -168,7 +170,8 @@ Result<Wiped> rsa_numbers_of(ByteView packet) {
   for (const ByteView number : {modulus, exponent, p, q}) {
     if (protection != 0 || number.size() > rsa_number_size)
       return fail(Code::malformed,
-                  "the OpenPGP key packet does not hold an RSA key of a supported size");
+                  "the OpenPGP key packet does not hold an RSA key of a supported size: the key is "
+                  "too large, or its export is damaged");
     end += rsa_number_size;
     std::copy_backward(number.begin(), number.end(), end);
   }

@@ -50,7 +50,8 @@ template <typename T>
 Result<T> answer_for(const char* path, std::string_view choice,
                      Result<T> (*find)(ByteView, const Passphrase&, std::string_view)) {
   if (!os::hide_memory()) {
-    return fail(Code::tool_failed, "core dumps can't be switched off: " + errno_text());
+    return fail(Code::tool_failed,
+                "the key was not read, because core dumps can't be switched off: " + errno_text());
   }
   if (sodium_init() < 0) return fail(Code::tool_failed, "libsodium failed to initialise");
   QUORATE_TRY(const Wiped line, read_up_to(STDIN_FILENO, passphrase_limit + 1));

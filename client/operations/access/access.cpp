@@ -104,7 +104,8 @@ class AccessRun {
     if (!from_hex_exactly<32>(token))
       return usage(
           target_.site.url +
-          " did not return a session token, so it does not seem to be behind a Quorate gateway");
+              " did not return a session token, so it does not seem to be behind a Quorate gateway",
+          "check the address, or ask whoever runs the site");
     return token;
   }
 
@@ -136,7 +137,8 @@ class AccessRun {
     QUORATE_TRY(std::string answer, post("certificate", fitting_certificate() + "\n" + envelope));
     if (answer != "kept")
       return usage(target_.site.web_url() +
-                   " has no gateway: it did not confirm that it stored the SSH certificate");
+                       " has no gateway: it did not confirm that it stored the SSH certificate",
+                   "check the host name, or ask whoever runs the site");
     return answer;
   }
 

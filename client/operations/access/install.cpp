@@ -26,7 +26,9 @@ CommandResult<Done> install_for_git(const AccessTarget& target, const std::strin
 CommandResult<Done> install_for_ssh(const AccessTarget& target, const std::string& command,
                                     const Path& key, const Observer& observer) {
   if ((command + key.string()).find_first_of("%\"\\$\r\n") != std::string::npos)
-    return usage("ssh would misread a path with a quote, a backslash, % or $: " + display(command));
+    return usage("ssh would misread a path with a quote, a backslash, % or $: " + display(command) +
+                     " or " + display(key),
+                 "move the program, home or key to a path without those characters");
   QUORATE_TRY(const Path usual_key, usual_ssh_key());
   const Path file = usual_key.parent_path() / "config";
   std::string block = "\nMatch final host " + target.site.host + " exec \"" + command + "\"\n";

@@ -44,7 +44,7 @@ CommandResult<Done> add_access_roots(Client& client, attest::Found& found) {
   if (found.sources.size() > known) return Done{};
   if (roots->empty() || std::ranges::count(*roots, purpose, &EpochRecord::purpose) > 0)
     return too_few;
-  return usage("it has no root with the purpose access");
+  return usage("it has no root with the purpose access; its operators must create one");
 }
 
 CommandResult<FetchedTrust> fetch_for_gateway(const Path& home, const statement::Hash& first) {

@@ -98,7 +98,8 @@ Status select_wanted(const Wanted& wanted, const revocation::Select& select) {
   } else if (wanted.root_id) {
     query.terms.insert({Field::root, std::string(text_of(*wanted.root_id))});
   } else {
-    return fail(Code::too_large, "all records are wanted");
+    return fail(Code::too_large,
+                "the search has no filter, so it reads every record instead of using the index");
   }
   return select(query, {});
 }
@@ -150,7 +151,8 @@ CommandResult<ledger::Hash> whole_request_id(const Client& client, const std::st
   if (count == 1) return last;
   return usage(std::to_string(count) +
                    " requests in the pulled ledgers have an id that begins with the given digits",
-               "run `quorate audit pull`; `quorate audit export` shows the full ids");
+               "if none, check the id and run `quorate audit pull`; if several, give the full id, "
+               "which `quorate audit export` shows");
 }
 
 // No node has to be trusted, because the id is the statement's hash.

@@ -72,7 +72,9 @@ Result<NodeLedgerCopy> open_signed_copy(const Path& folder, const std::string& n
                                         const home::Roster& roster) {
   QUORATE_TRY(audit::LedgerCopy ledger_copy, audit::LedgerCopy::open(folder, name));
   const std::optional<ed25519::Point> identity = signer_of(ledger_copy, roster);
-  if (!identity) return fail(Code::signature_invalid, "its node has not signed its checkpoint");
+  if (!identity)
+    return fail(Code::signature_invalid,
+                "its checkpoint has no valid signature by a known key of that node");
   QUORATE_TRY(const ledger::Checkpoint checkpoint, checkpoint_of(ledger_copy, *identity));
   if (ledger_copy.mark().position.frontier.tree() != checkpoint.tree)
     return fail(Code::malformed, "its records are not those that were pulled");

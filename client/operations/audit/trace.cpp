@@ -64,7 +64,8 @@ Status check_is_statement_of(const Client& client, const Traced& traced, ByteVie
     if (bytes && encoding::document(*bytes) == traced.document) return Done{};
   }
   return fail(Code::order_invalid,
-              "the statement is for another certificate than the one being traced");
+              "the recorded statement is for another certificate than the one being traced, or its "
+              "root is not pinned here");
 }
 
 // A node can write any evidence into its ledger. So that counts only if the traced certificate
@@ -186,7 +187,7 @@ constexpr std::size_t traced_file_limit = 2 * statement::largest_crl;  // in PEM
 CommandResult<ledger::Hash> root_of(const ssh::PublicKey& key) {
   if (const auto point = key.ed25519_point()) return *point;
   return usage("it is signed by a " + std::string(ssh::type_name(key.kind())) +
-               " key, but a root's key is ssh-ed25519");
+               " key, but a root's key is ssh-ed25519, so the quorum did not sign this file");
 }
 
 CommandResult<Traced> trace_certificate(std::string_view text, const Path& file) {

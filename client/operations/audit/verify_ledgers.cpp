@@ -402,7 +402,8 @@ CommandResult<std::string> digest_named(const FindingsByDigest& all, const std::
     return usage("several findings have the id " + id, "name one in full: " + joined(digests));
   if (!audit::can_be_explained(all.at(digests.front()).kind)) {
     return usage("the finding " + id + " is a damaged copy, which the audit has to leave out",
-                 "move that node's files away, and run `quorate audit pull`");
+                 "move that node's files away from the audit folder of this home, and run `quorate "
+                 "audit pull`");
   }
   return digests.front();
 }
@@ -419,7 +420,9 @@ std::vector<rpc::NodeDescription> describe_only(rpc::NodeConnections& quorum,
                 [&](const rpc::Question& question) { return !is_selected_link(question.link); });
   const rpc::Answers responses =
       rpc::call_all(quorum, std::move(questions), timeout, rpc::WaitPolicy::first_failure);
-  rpc::Answers all(quorum.links().size(), fail(Code::unreachable, "it did not answer before"));
+  rpc::Answers all(quorum.links().size(),
+                   fail(Code::unreachable,
+                        "it was not asked again, because it did not answer earlier in this audit"));
   auto next = responses.begin();
   for (std::size_t i = 0; i < all.size(); ++i) {
     if (is_selected_link(quorum.links()[i].get())) all[i] = *next++;
@@ -498,7 +501,9 @@ CommandResult<std::vector<std::string>> undo_explanations(const Client& client,
     QUORATE_TRY(const std::string id, read_finding_id(typed));
     const std::vector<std::string> found = explanations.beginning_with(id);
     if (found.empty())
-      return usage("no finding with the id " + id + " is explained", where_ids_are);
+      return usage(
+          "no finding with the id " + id + " is explained, so there is no explanation to undo",
+          where_ids_are);
     digests.insert(found.begin(), found.end());
   }
   std::vector<std::string> undone;

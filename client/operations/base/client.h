@@ -67,7 +67,8 @@ class QuietObserver final : public Observer {
   void explain(const CommandError& /*error*/) const override {}
   CommandResult<Done> confirm(const Question& question) const override {
     if (question.is_answered) return Done{};
-    return usage("can't prompt for confirmation to " + question.act + " this");
+    return usage("can't prompt for confirmation to " + question.act +
+                 " this: this step runs without prompts");
   }
 };
 

@@ -138,7 +138,8 @@ Result<Validity> parse_validity(std::string_view text, std::uint64_t now_s) {
   }
   if (validity.after >= validity.before || validity.before <= now_s) {
     return fail(Code::usage, "a certificate with the validity \"" + std::string(text) +
-                                 "\" would end before it begins, or has ended already");
+                                 "\" would end before it begins, or has ended already: write an "
+                                 "end that is in the future and after the start");
   }
   return validity;
 }

@@ -247,7 +247,8 @@ class Parser {
       return fail(Code::usage, name + " takes no value: write it without `=`");
     }
     if (value.empty() && argument.ends_with('=')) {
-      return fail(Code::usage, "the value of " + name + " is empty: write it without `=`");
+      return fail(Code::usage,
+                  "the value of " + name + " is empty: give a value, or write it without `=`");
     }
     return Done{};
   }
@@ -257,7 +258,7 @@ class Parser {
                     const std::string& value) {
     const auto [it, is_new] = options.emplace(name, value);
     if (is_new || it->second == value) return Done{};
-    return fail(Code::usage, "-O " + name + " is given twice" +
+    return fail(Code::usage, "-O " + name + " is given twice with different values" +
                                  (name == "source-address" ? ": write one list, with commas" : ""));
   }
 

@@ -83,7 +83,7 @@ CommandResult<statement::Statement> x509_statement(Client& client,
       !applicant.has_exact_subject && left_out.find('=') != std::string::npos;
   if (!left_out.empty())
     client.observer().warn(
-        "not carried over: " + left_out +
+        "not carried over: " + left_out + " (in the CSR, but left out of the certificate)" +
         (is_of_subject ? "; --keep-subject asks for the CSR's whole subject" : ""));
   return fit_to_chain(client, record, std::move(statement));
 }

@@ -45,8 +45,9 @@ ChainAnswers request_chain(const Client& client, rpc::ConnectedNodes& connected,
     auto verified = x509::verify_chain(holding->envelope->payload, record.public_key(),
                                        now_s() + statement::clock_skew_s);
     if (!verified) {
-      client.observer().warn("the response from " + targets[i].name + " is not a valid chain for " +
-                             record.root + ": " + verified.error().message);
+      client.observer().warn("the response from " + targets[i].name +
+                             " is ignored, because it is not a valid chain for " + record.root +
+                             ": " + verified.error().message);
     } else if (!out.newest || replaces(*verified, *out.newest)) {
       out.newest = *std::move(verified);
     }
@@ -212,8 +213,10 @@ void remember_lifetime(const Observer& observer, const Path& file, const x509::V
   const std::string text = std::to_string(granted.valid_before) + " " +
                            std::to_string(wanted.valid_before - wanted.valid_after) + "\n";
   if (const Status stored = home::write_file(note, text, 0644, home::Existing::replace); !stored)
-    observer.warn("its renewals will have the same shortened lifetime, unless you pass -V: " +
-                  stored.error().message);
+    observer.warn(
+        "the requested lifetime could not be saved beside the certificate, so its renewals will "
+        "have the same shortened lifetime, unless you pass -V: " +
+        stored.error().message);
 }
 
 x509::Validity wanted_validity(const Path& file, const x509::Validity& granted) {
@@ -244,8 +247,10 @@ CommandResult<std::vector<Bytes>> chain_behind(Client& client, const ceremony::E
               x509::read_certificate(
                   x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes)));
   if (certificate.validity.valid_before > common_validity(responses.newest->chain).valid_before)
-    return usage("the root's chain has changed, and ends before this certificate",
-                 "make the request again");
+    return usage(
+        "the root's chain has changed, and ends before this certificate, which was signed but not "
+        "written",
+        "make the request again");
   return x509::intermediates(responses.newest->chain);
 }
 

@@ -291,9 +291,12 @@ CommandResult<x509::Successor> whole_successor(const Observer& observer, const I
   }
   for (const std::string& field : changes.dropped) {
     if (std::ranges::count(next->left_out, field) == 0)
-      observer.warn("there is no " + shell_argument(printable(field)) + " to drop");
+      observer.warn("there is no " + shell_argument(printable(field)) +
+                    " to drop in the old certificate, so that --drop is ignored");
   }
-  if (!next->left_out.empty()) observer.warn("not carried over: " + joined(next->left_out));
+  if (!next->left_out.empty())
+    observer.warn("not carried over: " + joined(next->left_out) +
+                  " (left out of the renewed certificate)");
   return *std::move(next);
 }
 
@@ -370,8 +373,8 @@ CommandResult<SigningResult> request_successor(Client& client, const RenewingRoo
     return moved;
   // A certificate of the old root is better than one that expires.
   client.observer().explain(moved.error());
-  client.observer().warn("warning: " + roots.next->root + " can't sign, so " + roots.signer.root +
-                         " is tried instead");
+  client.observer().warn("warning: " + roots.next->root + " can't sign this renewal, so " +
+                         roots.signer.root + " is tried instead");
   return renew_under(client, roots.signer, params, old, changes);
 }
 

@@ -117,7 +117,8 @@ CommandResult<StoredCertificate> fetch_x509_root(Client& client,
     if (!holding || !holding->envelope) continue;
     const auto stored = x509::verify_root_certificate(holding->envelope->payload, issuer);
     if (!stored) {
-      client.observer().warn("the response from " + node.name + " is not a valid certificate for " +
+      client.observer().warn("the response from " + node.name +
+                             " is ignored, because it is not a valid certificate for " +
                              record.root + ": " + stored.error().message);
     } else if (stored->validity.valid_before > best.validity.valid_before) {
       best = {holding->envelope->payload, stored->validity};
@@ -145,8 +146,10 @@ CommandResult<X509RootResult> certify_x509_root(Client& client, const ceremony::
                  "set a new one, as in -V +10y");
   // It would replace the certificate that is valid today.
   if (body.validity.valid_after > now + statement::clock_skew_s && !params.output)
-    return usage("a published certificate must be valid from now on",
-                 "give -V only the end, without FROM:");
+    return usage(
+        "a published certificate must be valid from now on, since it replaces the root's current "
+        "one",
+        "give -V only the end, without FROM:");
   QUORATE_TRY(const statement::Statement statement,
               new_statement(record, {statement::Kind::x509_root, "", saved_lifetime_s, body, now}));
   Credentials credentials;
@@ -217,8 +220,8 @@ CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRec
     if (newest) {
       ++accepted_count;
     } else {
-      client.observer().warn(node.name +
-                             " did not accept the certificate: " + newest.error().message);
+      client.observer().warn(node.name + " did not store the root's new certificate or chain: " +
+                             newest.error().message);
     }
   }
   // Whoever fetches it is content with a threshold of answers, so one of any threshold must have

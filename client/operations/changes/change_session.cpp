@@ -204,7 +204,8 @@ CommandResult<Done> ChangeSession::check_own_node_takes(const statement::Request
     return !result && result.error().code == Code::field_not_allowed;
   };
   if (responses.empty() || !std::ranges::all_of(responses, refuses)) return Done{};
-  return usage("your node refuses " + printable(responses.front().error().message));
+  return usage("your node refuses " + printable(responses.front().error().message),
+               "nothing was proposed; correct the policy, and run the command again");
 }
 
 CommandResult<ChangeResult> ChangeSession::propose_one(const changes::Entries& entries,
@@ -316,7 +317,9 @@ CommandResult<ChangeResult> ChangeSession::approve(const Proposal& proposal,
                             signing::short_id(proposal.summary.id) + ": " +
                             utf8::printable(refusal.reason));
   if (own_nodes(client_, own).empty())
-    client_.observer().warn("your own node does not answer, and your approval counts only there");
+    client_.observer().warn(
+        "your own node does not answer, or does not have this key as its operator's; your approval "
+        "counts only there");
   if (own.blob() == change.proposer ||
       exchange_.known().find(changes::change_id(change.payload)) != nullptr)
     return complete(loaded);

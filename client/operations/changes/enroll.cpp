@@ -67,7 +67,8 @@ Status publish_claim(changes::ChangeExchange& exchange, const Path& file) {
   const Result<changes::Pack> pack = changes::decode_pack(bytes_of(stored));
   if (!pack || pack->changes.size() != 1 || !exchange.publish(pack->changes.front()))
     return fail(Code::usage, file.string() +
-                                 " is damaged: delete it, and try again in five minutes, when the "
+                                 ", this server's saved claim to its name, is damaged: delete it, "
+                                 "and try again in five minutes, when the "
                                  "timers have carried the claim to the other nodes");
   return Done{};
 }
@@ -219,7 +220,7 @@ CommandResult<Done> check_server(const ServerFiles& files, const EnrollParams& p
                      : "install the SSH server, or run `ssh-keygen -A`");
   for (const std::string& service : params.tls_services) {
     if (!encoding::is_person_name(service) || service.ends_with(".service"))
-      return usage("--tls takes the name of a service, such as nginx");
+      return usage("--tls takes the name of a service, such as nginx, without .service");
   }
   if (params.leaves_sshd) return Done{};
   if (home::read_file(files.sshd, settings::file_limit).value_or(files.sshd_lines()) !=

@@ -133,7 +133,7 @@ CommandResult<Done> check_bundle_is_new(Client& client, const std::string& id,
     if (link.envelope.payload == payload)
       return rejection(CommandCode::already_signed,
                        "the bundle of the request " + id + " is published",
-                       "`quorate trust show` shows the newest");
+                       "nothing is left to approve; `quorate trust show` shows the newest");
   }
   return rejection(CommandCode::stale,
                    "another trust bundle was signed first, so the request " + id + " is void",

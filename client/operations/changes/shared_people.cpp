@@ -67,7 +67,7 @@ CommandResult<Done> check_none_is_revoked(Client& client, const changes::Entries
 
 CommandResult<ChangeResults> admit_export(ChangeSession& session, const AdmitParams& params) {
   if (!params.operands.empty() || params.grants != changes::Grants() || !params.account.empty())
-    return usage("--export takes no cards, groups or roles");
+    return usage("--export takes no cards, groups, roles or --account");
   QUORATE_TRY(const std::string text,
               home::read_file(*params.exported, ssh::armour_limit(changes::max_drafts_size)));
   Result<changes::Entries> drafts = changes::parse_drafts(text);
@@ -110,14 +110,16 @@ CommandResult<Done> check_gives_something(const changes::Entry& draft, const cha
 CommandResult<ChangeResults> admit_gateway(ChangeSession& session, const std::string& text,
                                            const AdmitParams& params) {
   if (params.operands.size() > 1 || params.grants != changes::Grants() || !params.account.empty())
-    return usage("admit a gateway's card by itself, without groups or roles");
+    return usage("admit a gateway's card by itself, without groups, roles or --account");
   const Result<policy::GatewayCard> gateway = policy::parse_gateway_card(text);
   if (!gateway) return usage(display(params.operands.front()) + ": " + gateway.error().message);
   Client& client = session.client();
   const CommandResult<EpochRecord> root = client.root(policy::access_root);
   if (!root || root->purpose != statement::purpose(statement::Kind::access))
-    return usage("this quorum has no root `access` for gateways",
-                 "create it once: see " + manual_page("docs/run/upgrade.md"));
+    return usage(
+        "this quorum has no root `access` for gateways, or too few nodes answered to confirm it",
+        "check `quorate status`; if the root is missing, create it once: see " +
+            manual_page("docs/run/upgrade.md"));
   const std::string policy = session.fetch_policy();
   QUORATE_TRY(const policy::GatewaySections sections,
               policy::gateway_sections(
@@ -220,7 +222,8 @@ CommandResult<ChangeResults> invite(ChangeSession& session, const InviteParams& 
                    "leave the domain out of " + name);
   }
   QUORATE_TRY(const std::uint64_t valid_s, parse_period(params.valid));
-  if (valid_s == 0 || valid_s > 366 * saved_lifetime_s) return usage("--valid takes at most 366d");
+  if (valid_s == 0 || valid_s > 366 * saved_lifetime_s)
+    return usage("--valid must be more than 0 and at most 366d");
   QUORATE_CHECK(check_groups_exist(session.client(), {changes::servers_group}));
   QUORATE_TRY(home::QuorumLink link, make_link(session.client(), params.domain));
   const Token token = Token::draw(std::move(link));
