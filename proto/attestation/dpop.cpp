@@ -92,7 +92,9 @@ Status check_time(std::uint64_t issued_s, std::uint64_t now_s) {
         "the DPoP proof is dated in the future; check the client's and the server's clocks");
   }
   if (now_s > issued_s && now_s - issued_s > dpop_lifetime_s) {
-    return fail(Code::expired, "the DPoP proof was made more than a minute ago");
+    return fail(Code::expired,
+                "the DPoP proof was made more than a minute ago; make a new one for each request, "
+                "and check the client's and the server's clocks");
   }
   return Done{};
 }

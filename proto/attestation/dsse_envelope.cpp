@@ -122,7 +122,7 @@ std::string write(const Envelope& envelope) {
 Result<Bytes> from_url_base64(std::string_view text, Padding padding) {
   const bool is_unpadded = padding == Padding::forbidden;
   if (is_unpadded && text.find('=') != text.npos) {
-    return fail(Code::malformed, "not base64url without padding");
+    return fail(Code::malformed, "the base64url text must have no `=` padding");
   }
   std::string standard(is_unpadded ? (text.size() + 3) / 4 * 4 : text.size(), '=');
   std::ranges::transform(text, standard.begin(),

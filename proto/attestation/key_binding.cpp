@@ -23,7 +23,9 @@ std::string thumbprint(ByteView bytes) { return to_base64url(encoding::sha256({b
 
 Result<std::string> jwk_thumbprint(const json& jwk) {
   QUORATE_TRY(const auto key, jose::PublicKey::parse(jwk));
-  if (!key) return fail(Code::malformed, "the JWK is not a supported signing key");
+  if (!key)
+    return fail(Code::malformed,
+                "the JWK is not a supported signing key (RSA, P-256, P-384, P-521 or Ed25519)");
   return key->thumbprint();
 }
 

@@ -11,7 +11,9 @@ using statement::RevocationEntry;
 
 Result<Revocations> Revocations::of(const std::vector<RevocationContents>& lists,
                                     const std::vector<RevocationEntry>& former) {
-  if (lists.empty()) return fail(Code::malformed, "there is no revocation list");
+  if (lists.empty())
+    return fail(Code::malformed,
+                "there is no revocation list to combine; this is a bug, please report it");
   Revocations out;
   for (const RevocationEntry& entry : former) {
     std::uint64_t& until = out.entries_[{entry.type, entry.value}];
@@ -71,8 +73,10 @@ Result<StoredLists::Taken> StoredLists::take(const Envelope& envelope) {
   QUORATE_TRY(statement::RevocationContents list, statement::parse_revocation(envelope.payload));
   QUORATE_CHECK(statement::check_times(list));
   if (!list_.empty() && list.list != list_) {
-    return fail(Code::field_not_allowed,
-                "wrong name in the revocation list: this root's list is called " + list_);
+    return fail(
+        Code::field_not_allowed,
+        "the received revocation list has another name than this root's list, which is called " +
+            list_);
   }
   if (list.number < number_) return Taken::older;
   if (list.number > number_) overtake();

@@ -40,7 +40,8 @@ Result<TrustChain::Taken> TrustChain::take_first(Link link) {
   if (link.hash != first_) {
     return fail(Code::field_not_allowed,
                 "trust bundle version " + std::to_string(link.contents.version) + " has the hash " +
-                    to_hex(link.hash) + ", and the first bundle to trust is " + to_hex(first_));
+                    to_hex(link.hash) + ", but the chain must begin with the pinned bundle " +
+                    to_hex(first_));
   }
   QUORATE_CHECK(check_signed(link.contents, link.envelope));
   links_.push_back(std::move(link));
@@ -101,7 +102,8 @@ Result<const TrustChain::Link*> TrustChain::trusted(std::uint64_t now_s) const {
   if (split_) return is_split();
   if (links_.empty()) {
     return fail(Code::configuration,
-                "no trust bundle has been accepted yet; the first one is " + to_hex(first_));
+                "no trust bundle has been accepted yet; the first one must have the pinned hash " +
+                    to_hex(first_));
   }
   const Link& newest = links_.back();
   if (now_s >= newest.contents.expires) {

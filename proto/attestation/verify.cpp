@@ -362,11 +362,15 @@ using Type = TrustRoot::Type;
 
 Status check_person(const Root& root, const SignedMessage& message, ByteView signature) {
   QUORATE_TRY(const ssh::Sshsig sshsig, ssh::Sshsig::parse_blob(signature));
-  if (sshsig.key != *root.trust.key) return fail(Code::key_unknown, "it is signed by another key");
+  if (sshsig.key != *root.trust.key)
+    return fail(Code::key_unknown,
+                "it is signed by another key than the one that is trusted for this root");
   QUORATE_TRY(const ssh::Verification how,
               ssh::verify(sshsig, statement::attest_namespace, message.pae()));
   if (root.presence == Presence::verified && !(how.fido && how.fido->person_verified())) {
-    return fail(Code::touch_required, "the policy demands a FIDO key's PIN or biometrics");
+    return fail(Code::touch_required,
+                "the policy demands a FIDO key's PIN or biometrics, and the signature was made "
+                "without them");
   }
   return Done{};
 }
@@ -379,7 +383,8 @@ Status check_node(const Root& root, const SignedMessage& message, ByteView signa
   const auto* decided = std::get_if<ledger::Verdict>(&decoded.body);
   QUORATE_INVARIANT(decided != nullptr);  // decode_signed_verdict() looked
   if (decoded.node != *root.trust.key->ed25519_point()) {
-    return fail(Code::key_unknown, "it is signed by another node");
+    return fail(Code::key_unknown,
+                "it is signed by another node than the one that is trusted for this root");
   }
   QUORATE_TRY(const ed25519::Point identity, ed25519::Point::parse(decoded.node));
   ledger::ReceiptContext expected{identity, {}, decided->request_id, decided->root_id};
@@ -393,7 +398,8 @@ Status check_node(const Root& root, const SignedMessage& message, ByteView signa
   }
   const auto access = static_cast<std::uint8_t>(statement::Kind::access);
   if (decided->kind != access || decided->document != message.document()) {
-    return fail(Code::message_differs, "the node's verdict is about another statement");
+    return fail(Code::message_differs,
+                "the node's verdict is about another statement than the one that it came with");
   }
   return Done{};
 }
@@ -546,7 +552,8 @@ Result<std::string> ProviderKeys::validate_token(const Question& question) const
   const jose::PublicKey* key = set->second.find(token.key_id, token.algorithm);
   if (key == nullptr) {
     return fail(Code::token_key_unknown,
-                "of the keys pinned here: " + set->second.failure_reason(token.key_id));
+                "the token does not match the provider's keys that are pinned here: " +
+                    set->second.failure_reason(token.key_id));
   }
   QUORATE_CHECK(token.verify(*key));
   QUORATE_CHECK(oidc::check_audience(token, question.root.audience));

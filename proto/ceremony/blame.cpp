@@ -71,15 +71,17 @@ Result<Conviction> validate_frost(const WrongPartial& evidence) {
       frost::Package::make(evidence.record.quorum(), evidence.to_be_signed, evidence.commitments));
   QUORATE_TRY(const PartialBody body, decode_partial(evidence.partial.body));
   if (body.session != ceremony::session(evidence.record.root_id(), package)) {
-    return fail(Code::message_differs, "the partial signature belongs to another session");
+    return fail(Code::message_differs,
+                "the partial signature in the evidence belongs to another signing session");
   }
   const ceremony::Member* sender = evidence.record.members.find(body.partial.signer);
   if (sender == nullptr || package.find(body.partial.signer) == nullptr) {
     return fail(Code::wrong_participants,
-                "the partial signature is not from a signer of this session");
+                "the partial signature in the evidence is not from a signer of its session");
   }
   if (!ceremony::is_signed_by(sender->identity, evidence.partial, evidence.slice)) {
-    return fail(Code::signature_invalid, "the partial signature is not signed by its sender");
+    return fail(Code::signature_invalid,
+                "the partial signature in the evidence is not signed by the member that it names");
   }
   QUORATE_TRY(const frost::VerificationShares shares, evidence.record.verification_shares());
   if (frost::check(body.partial, package, shares.at(sender->index))) {
@@ -176,7 +178,9 @@ Result<Conviction> prove_blame(const WrongPartial& evidence) {
     return Unexpected(std::move(error));
   }
   if (*certified != evidence.record) {
-    return fail(Code::message_differs, "the signed transcript is for another root or epoch");
+    return fail(
+        Code::message_differs,
+        "the signed transcript is for another root or epoch than the record in the blame file");
   }
   return guilty;
 }
@@ -327,7 +331,8 @@ Result<Culprit> find_culprit(const Proposal& proposal, const std::vector<Signed>
                              const Signed& deal, const Signed& complaint) {
   if (proposal.has_rsa_dealer())
     return fail(Code::malformed,
-                "an RSA deal has no complaints: a member that gets a wrong share aborts");
+                "the evidence is a complaint about the deal of an RSA key, where complaints do not "
+                "exist: a member that gets a wrong share aborts");
   QUORATE_TRY(const Complaint accusation, decode_complaint(complaint.body));
   const Id ceremony = id(proposal);
   QUORATE_CHECK(check_is_of(ceremony, complaint.body));

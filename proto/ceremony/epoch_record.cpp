@@ -110,7 +110,9 @@ frost::Quorum EpochRecord::quorum() const {
 
 Result<frost::VerificationShares> EpochRecord::verification_shares() const {
   if (algorithm() != Algorithm::ed25519)
-    return fail(Code::identity_reached, "only an Ed25519 root has verification shares");
+    return fail(Code::identity_reached,
+                "verification shares were requested for an RSA root, which has none; this is a "
+                "bug, please report it");
   frost::VerificationShares shares;
   for (const Member& member : members.members) {
     QUORATE_TRY(const Point share, dkg::evaluate(commitments(), member.index));
@@ -188,7 +190,9 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
   QUORATE_TRY(const std::uint8_t algorithm, reader.u8("algorithm"));
   const bool is_rsa = Algorithm{algorithm} == Algorithm::rsa && version > 1;
   if (Algorithm{algorithm} != Algorithm::ed25519 && !is_rsa)
-    return fail(Code::malformed, "the epoch record describes a root of an unknown algorithm");
+    return fail(Code::malformed,
+                "the epoch record describes a root of an unknown algorithm; it is damaged, or from "
+                "a newer release");
   QUORATE_TRY(record.members.epoch, reader.u64("epoch"));
   QUORATE_TRY(record.members.threshold, reader.u16("threshold"));
   QUORATE_CHECK(read_members(reader, record));

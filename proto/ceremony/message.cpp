@@ -78,7 +78,9 @@ Result<Abort> decode_abort(ByteView body) {
   QUORATE_TRY(const std::uint8_t reason, reader.u8("reason"));
   QUORATE_CHECK(reader.finish("the abort"));
   if (reason < 1 || reason > 7)
-    return fail(Code::malformed, "malformed ceremony message: unknown abort reason");
+    return fail(Code::malformed,
+                "malformed ceremony message: unknown abort reason; its sender is faulty, or runs a "
+                "newer release");
   return Abort{ceremony, sender, static_cast<AbortReason>(reason)};
 }
 

@@ -88,8 +88,8 @@ Status read_constraints_and_rsa(encoding::Reader& reader, Proposal& proposal) {
     if (key.origin != origin_of(proposal) ||
         8 * key.sharing.modulus.size() != proposal.modulus_bits)
       return fail(Code::malformed,
-                  "malformed ceremony proposal: the base's key is of another size or origin than "
-                  "the proposal says");
+                  "malformed ceremony proposal: the root's current RSA key in it has another size "
+                  "or origin than the proposal says");
     proposal.base_sharing = std::move(key.sharing);
   }
   if (!proposal.has_rsa_dealer()) {
@@ -100,7 +100,8 @@ Status read_constraints_and_rsa(encoding::Reader& reader, Proposal& proposal) {
   }
   if (proposal.base != MemberSet{})
     return fail(Code::malformed,
-                "malformed ceremony proposal: the deal or import of an RSA key must have no base");
+                "malformed ceremony proposal: it deals or imports a new RSA key, but names members "
+                "of an earlier epoch");
   QUORATE_TRY(const Identifier index, Identifier::make(holder_index));
   QUORATE_TRY(const Point identity, parse_known_point_vartime(dealer));
   proposal.base = {0, 1, {{index, identity}}};
@@ -112,7 +113,9 @@ Result<Kind> kind_of(std::uint8_t number) {
     if (static_cast<std::uint8_t>(kind) == number) return kind;
   }
   return fail(Code::malformed,
-              "the proposal has the unknown ceremony kind " + std::to_string(number));
+              "the ceremony proposal is damaged or from a newer release: it has the unknown "
+              "ceremony kind " +
+                  std::to_string(number));
 }
 
 Status check_quorum(const MemberSet& member_set) {
@@ -125,7 +128,8 @@ Status check_no_base(const Proposal& proposal) {
   if (proposal.base != MemberSet{} || !proposal.base_commitments.empty() ||
       proposal.base_transcript != encoding::Hash{} || proposal.follows_import) {
     return fail(Code::limits,
-                "invalid ceremony proposal: a proposal to create a root must have no base");
+                "invalid ceremony proposal: it creates a root, but names an earlier epoch; the "
+                "proposer's client is faulty");
   }
   return Done{};
 }
@@ -137,8 +141,8 @@ Status check_quorum_of_one(const Proposal& proposal) {
       proposal.base_commitments != std::vector{base.members.front().identity} ||
       proposal.base_transcript != encoding::Hash{} || proposal.follows_import) {
     return fail(Code::limits,
-                "invalid ceremony proposal: the base of an import must be the key alone, as member "
-                "65535 of epoch 0");
+                "invalid ceremony proposal: an import must start from the key alone, as member "
+                "65535 of epoch 0; the proposer's client is faulty");
   }
   if (proposal.target.find(base.members.front().identity) != nullptr) {
     return fail(Code::limits,
@@ -158,8 +162,8 @@ Status check_rsa_dealer(const Proposal& proposal) {
       proposal.follows_import ||
       proposal.makes_key() != (proposal.imported_rsa_id == ByteArray<32>{})) {
     return fail(Code::limits,
-                "invalid ceremony proposal: the proposal of an RSA root must have no base, and may "
-                "name a key only to import it");
+                "invalid ceremony proposal: a new RSA root has no earlier epoch, and names a key "
+                "only if it is imported; the proposer's client is faulty");
   }
   if (proposal.target.find(proposal.base.members.front().identity) != nullptr) {
     return fail(Code::limits,
@@ -187,7 +191,9 @@ Status check_base(const Proposal& proposal) {
   QUORATE_CHECK(check_quorum(base));
   if (base.epoch == 0 ||
       proposal.base_commitments.size() != (proposal.is_rsa() ? 0U : base.threshold)) {
-    return fail(Code::limits, "invalid ceremony proposal: the base is not the record of an epoch");
+    return fail(Code::limits,
+                "invalid ceremony proposal: the epoch that it starts from is 0, or has the wrong "
+                "number of commitments; the proposer's client is faulty");
   }
   if (proposal.kind == Kind::refresh &&
       (base.threshold != proposal.target.threshold || base.members != proposal.target.members)) {
@@ -203,8 +209,8 @@ Status check_constraints(const Proposal& proposal) {
   if (proposal.terms.empty() && (allows_rsa || !proposal.is_rsa())) return Done{};
   if (proposal.purpose != x509::root_purpose)
     return fail(Code::limits,
-                "only a root of purpose x509-ca may have X.509 options, and only it or one for "
-                "OpenPGP or cosign may be RSA");
+                "X.509 options need a root of purpose x509-ca, and an RSA key needs a root for "
+                "x509-ca, OpenPGP or cosign");
   const Result<x509::CaConstraints> constraints = x509::decode_terms(proposal.terms);
   if (!constraints) return fail(Code::limits, constraints.error().message);
   return Done{};
@@ -215,12 +221,15 @@ Status check_epoch(const Proposal& proposal) {
   const std::uint64_t base = proposal.base.epoch;
   const std::uint64_t epoch = proposal.target.epoch;
   if (base > 0 && epoch <= base)
-    return fail(Code::epoch_used, "invalid ceremony proposal: the epoch is not above the base's");
+    return fail(
+        Code::epoch_used,
+        "invalid ceremony proposal: the new epoch is not above the one that it starts from");
   const bool follows_closely =
       base > 0 && base >= proposal.not_before && epoch - base <= max_epoch_step;
   if (epoch == 0 || (epoch > proposal.not_before && !follows_closely)) {
     return fail(Code::limits,
-                "invalid ceremony proposal: the epoch must be at least 1 and not above not_before");
+                "invalid ceremony proposal: the new epoch must be at least 1 and not above the "
+                "proposal's start in Unix seconds (not_before)");
   }
   return Done{};
 }
@@ -352,7 +361,8 @@ std::uint8_t Proposal::kind_byte() const {
 Status check(const Proposal& proposal) {
   if (proposal.lost != 0 || !proposal.helpers.empty()) {
     return fail(Code::limits,
-                "invalid ceremony proposal: a proposal must have no lost index and no helpers");
+                "invalid ceremony proposal: it names a lost share or helpers for a repair, which "
+                "no release uses; the proposer's client is faulty");
   }
   QUORATE_CHECK(check_quorum(proposal.target));
   QUORATE_CHECK(check_base(proposal));

@@ -33,7 +33,9 @@ Result<Retirement> decode_retirement(ByteView bytes) {
   QUORATE_TRY(const std::uint64_t until, reader.u64("until"));
   QUORATE_CHECK(reader.finish("the retirement"));
   if (action < 1 || action > 3)
-    return fail(Code::malformed, "malformed retirement or drill: unknown retirement action");
+    return fail(Code::malformed,
+                "malformed retirement or drill: unknown retirement action; it is damaged, or from "
+                "a newer release");
   const Retirement retirement{static_cast<Retirement::What>(action), root_id, from, until};
   if (until <= from || until >= year_10000) {
     return fail(Code::outside_window,

@@ -172,7 +172,8 @@ Status check_rsa_deal(const Proposal& proposal, const Deal& deal) {
     return rsa::check_commitments(rsa_change(proposal), get_alternative<rsa::SubDeal>(deal.dealt));
   const rsa::Sharing& sharing = get_alternative<RsaDeal>(deal.dealt).sharing;
   if (!proposal.makes_key() && rsa_root_id(sharing.modulus) != proposal.imported_rsa_id) {
-    return fail(Code::deal_invalid, "the dealt key is not the one that the proposal imports");
+    return fail(Code::deal_invalid,
+                "the dealer dealt another RSA key than the one that the proposal imports");
   }
   return rsa::check_sharing(sharing);
 }
@@ -253,7 +254,8 @@ Result<FromDealer> decode_from_dealer(std::string_view text) {
   if (file.messages.size() != 1 || !is_of(id(file.proposal), file.messages.front().body) ||
       signer_of_deal(file.proposal, file.messages.front()) == nullptr) {
     return fail(Code::signature_invalid,
-                "it holds no deal that the dealer has signed for its proposal");
+                "it holds no deal that the dealer has signed for its proposal; the file is damaged "
+                "or was changed after dealing");
   }
   return FromDealer{std::move(file.proposal), std::move(file.messages.front())};
 }

@@ -31,7 +31,8 @@ Result<WaitingFile> decode_waiting_file(std::string_view text) {
   QUORATE_TRY(const std::uint8_t format, in.u8("version"));
   if (format != 1)
     return fail(Code::malformed,
-                "the ceremony file was written by a newer release; upgrade this program");
+                "the ceremony file was written by a newer release; upgrade this program, or get a "
+                "new copy if the file is damaged");
   WaitingFile file;
   QUORATE_TRY(const ByteView body, in.blob(largest_proposal, "proposal"));
   append(file.body, body);

@@ -81,12 +81,15 @@ Status Heads::check_follows_head(const Entry& entry, std::uint64_t now_s) const 
   const Head& head = of(entry.name);
   const std::string name = display_name(entry.name);
   if (entry.number > head.number + 1)
-    return fail(Code::field_not_allowed, "this node lacks earlier changes of " + name +
-                                             "; the timers bring them within minutes");
+    return fail(Code::field_not_allowed,
+                "this node lacks earlier changes of " + name +
+                    "; it gets them when the quorum's timers next run, within minutes");
   if (entry.number <= head.number || entry.replaces != head.hash())
     return fail(Code::field_not_allowed, name + " has changed meanwhile; propose this again");
   if (entry.type == EntryType::invitation && head.is_present())
-    return fail(Code::field_not_allowed, name + " is in use; dismiss it before you invite it");
+    return fail(
+        Code::field_not_allowed,
+        name + " is in use; invite under another name, or run `quorate dismiss` on it first");
   if (entry.type != EntryType::claim) return Done{};
   const std::vector<std::string> expires = values_of(head.agreed, Field::expires);
   if (head.only_entry() == nullptr || expires.empty())

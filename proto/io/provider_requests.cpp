@@ -66,7 +66,9 @@ void CodeExchange::start(const std::string& url, const std::string& form,
     if (!is_stopping) answered(reply);
   };
   if (calls_.start(exchange, limits_.at_once)) return;
-  answered(fail(Code::busy, "too many people are logging in at this moment"));
+  answered(fail(Code::busy,
+                "too many people are logging in at this moment; this login was not completed, "
+                "start it again shortly"));
 }
 
 BlockingCalls::~BlockingCalls() {

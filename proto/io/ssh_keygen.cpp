@@ -56,7 +56,9 @@ Status check_key(const std::filesystem::path& key) {
     return fail(Code::configuration, "can't read the key " + key.string() + ": " + reason(errno));
   for (const std::string& file : {key.string(), key.string() + ".pub"}) {
     if (const Status fits = check_file_size(file, key_file_limit); !fits)
-      return fail(Code::configuration, fits.error().message + ": name an SSH key's file");
+      return fail(
+          Code::configuration,
+          fits.error().message + "; it is too large for an SSH key, so check the key's path");
   }
   return Done{};
 }
@@ -166,8 +168,7 @@ SshKeygen::~SshKeygen() {
 
 Result<ssh::Sshsig> SshKeygen::wait() {
   if (child_ < 0)
-    return fail(Code::internal,
-                "internal error: the tool was waited for already; please report this");
+    return fail(Code::internal, "ssh-keygen was waited for twice; this is a bug, please report it");
   ::fcntl(out_.number(), F_SETFL, 0);  // an event loop leaves it non-blocking
   const Result<std::string> armour = read_all(out_, to_sign_.tool, output_limit);
   out_.close_now();

@@ -22,7 +22,9 @@ int validation_index() {
 Status validate_peer(X509_STORE_CTX* store, PeerDecision& peer_decision) {
   const STACK_OF(X509)* const chain = X509_STORE_CTX_get0_untrusted(store);
   if (chain == nullptr || sk_X509_num(chain) != 1) {
-    return fail(Code::not_pinned, "the peer presented a chain of certificates instead of one");
+    return fail(Code::not_pinned,
+                "the peer presented a chain of certificates instead of one; Quorate's nodes and "
+                "clients send one, so this is another program or a TLS proxy");
   }
   QUORATE_TRY(const ed25519::Point key, key_of(*sk_X509_value(chain, 0)));
   peer_decision.key = key;

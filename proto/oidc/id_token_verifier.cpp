@@ -127,13 +127,15 @@ Status Verifier::check_key_known(const Token& token, const Issuer& issuer) const
     case KeyLookup::known: return Done{};
     case KeyLookup::pending:
       return fail(Code::provider_pending,
-                  "the keys of issuer " + issuer.name + " are being fetched");
+                  "the keys of issuer " + issuer.name +
+                      " are being fetched; send the request again in a few seconds");
     case KeyLookup::unknown:
       return fail(Code::token_key_unknown, "issuer " + issuer.name + ": " +
                                                providers_.unknown_key_reason(issuer, token.key_id));
     case KeyLookup::unavailable:
       return fail(Code::provider_unavailable,
-                  "the keys of issuer " + issuer.name + " are unavailable");
+                  "the keys of issuer " + issuer.name +
+                      " are unavailable: this node could not fetch them from the provider");
   }
   QUORATE_INVARIANT(false);
 }

@@ -36,7 +36,7 @@ Result<Compact> split_parts(std::string_view text,
   const std::size_t first = text.find('.');
   const std::size_t second = first == text.npos ? text.npos : text.find('.', first + 1);
   if (second == text.npos || text.find('.', second + 1) != text.npos)
-    return fail(Code::malformed, "it does not have three parts");
+    return fail(Code::malformed, "it does not have three parts separated by dots");
   QUORATE_TRY(const Bytes head, decode(text.substr(0, first), "its header"));
   QUORATE_TRY(const Bytes body, decode(text.substr(first + 1, second - first - 1), "its payload"));
   QUORATE_TRY(Bytes last, from_base64url(text.substr(second + 1), "its signature"));

@@ -151,8 +151,8 @@ Result<std::string> code_of(const Returned& returned, const std::string& issuer,
         Code::token_issuer,
         "the login redirect has no `iss`, or one that is not the expected provider " + issuer);
   if (!returned.error.empty())
-    return fail(Code::token_invalid,
-                "the provider refused: " + format_error(returned.error, returned.description));
+    return fail(Code::token_invalid, "the identity provider refused the login: " +
+                                         format_error(returned.error, returned.description));
   return returned.code;
 }
 
@@ -225,9 +225,9 @@ Result<DeviceGrant> parse_device_grant(unsigned status, std::string_view body) {
                                               1, max_interval_s)};
   if (grant.device_code.empty() || grant.page.empty() || grant.user_code.empty() ||
       grant.user_code.size() > max_user_code_length || !is_printable(grant.user_code)) {
-    return fail(
-        Code::provider_unavailable,
-        "the provider's answer lacks a device code, a printable user code or an https page");
+    return fail(Code::provider_unavailable,
+                "the identity provider's answer to a device login lacks a device code, a printable "
+                "user code or an https page");
   }
   return grant;
 }

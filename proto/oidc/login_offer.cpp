@@ -97,7 +97,10 @@ Result<std::string> filled(const std::string& rule, const statement::Identity& i
 
 Result<wire::Login> agreed_offer(const std::vector<Offered>& offers, const std::string& issuer) {
   const std::vector<Alike> all = sorted_by_support(offers);
-  if (all.empty()) return fail(Code::configuration, "no node offers a login with a provider");
+  if (all.empty())
+    return fail(
+        Code::configuration,
+        "no node offers a login with a provider; an operator must set one up in the nodes' policy");
   std::vector<Alike> agreed;
   for (const Alike& alike : all) {
     const Offered& first = *alike.front();

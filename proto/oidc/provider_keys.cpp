@@ -21,7 +21,9 @@ Result<KeySet> pinned_keys(const std::string& name,
                            const std::map<std::string, std::string>& pinned) {
   const auto text = pinned.find(name);
   if (text == pinned.end()) {
-    return fail(Code::configuration, "the keys_file of issuer " + name + " was not read");
+    return fail(Code::configuration,
+                "the keys_file of issuer " + name +
+                    " was not read before the policy was applied; this is a bug, please report it");
   }
   Result<KeySet> keys = KeySet::parse(text->second);
   if (!keys) {

@@ -64,8 +64,9 @@ class GatewayPolicyWriter {
   Result<GatewaySections> write(NewIssuer new_issuer) && {
     for (const auto& [title, section] : others_) QUORATE_CHECK(check_no_conflict(title, section));
     if (!request_.group.empty() && !others_.contains("group " + request_.group))
-      return fail(Code::usage,
-                  "the gateway asks for the group " + request_.group + ", which the policy lacks");
+      return fail(Code::usage, "the gateway asks for the group " + request_.group +
+                                   ", which the policy lacks; add the group to the policy, or give "
+                                   "`quorate-gateway init` another --group");
     const std::string visitors = visitors_group(name_, request_);
     if (!request_.issuer_url.empty()) {
       if (issuer_.empty()) QUORATE_CHECK(add_issuer(new_issuer));
@@ -129,15 +130,17 @@ class GatewayPolicyWriter {
     for (const Site& site : request_.sites) {
       if (text.text.find(mark_of_any_gateway) != std::string_view::npos &&
           text.text.find(in_quotes(resource_of(site))) != std::string_view::npos)
-        return fail(Code::usage,
-                    "the " + title + " is for " + site.host_name() + " at another gateway");
+        return fail(Code::usage, "the " + title + " is for " + site.host_name() +
+                                     " at another gateway; remove that gateway's profile from the "
+                                     "policy first, or leave this site out");
     }
     for (const std::string& audience : audiences_of(section)) {
       const Result<Site> site = attestation::parse_site(audience);
       if ((audience == name_ || (site && std::ranges::count(request_.sites, *site) > 0)) &&
           !has_audience(audience))
         return fail(Code::usage, "the " + title + " has the audience " + printable(audience) +
-                                     " already, which may be another gateway's");
+                                     " already, which may be another gateway's; remove it there, "
+                                     "or give this gateway another name or site");
     }
     return Done{};
   }
@@ -300,7 +303,9 @@ Result<GatewayCard> parse_gateway_card(std::string_view text) {
   encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version"));
   if (version != 1 || client.kind != wire::CardKind::server || client.requests_admin_role)
-    return fail(Code::malformed, "this is not a gateway card that this release can read");
+    return fail(Code::malformed,
+                "this is not a gateway card that this release can read: it is from a newer "
+                "release, or its client part is not a gateway's");
   GatewayRequest request;
   for (std::string* field :
        {&request.first_quorum, &request.group, &request.issuer_url, &request.client_id}) {
@@ -330,8 +335,8 @@ std::string gateway_check_code(const GatewayCard& card) {
 Result<GatewaySections> gateway_sections(const GatewayCard& card, const std::string& quorum,
                                          std::string_view policy, NewIssuer new_issuer) {
   if (card.request.first_quorum == quorum)
-    return fail(Code::usage,
-                "this card is for the gateway's second quorum, and " + quorum + " is its first");
+    return fail(Code::usage, "this card is for the gateway's second quorum, and " + quorum +
+                                 " is its first; admit the card at the second quorum");
   QUORATE_TRY(GatewaySections sections, GatewayPolicyWriter(card, policy).write(new_issuer));
   sections.explanation.insert(0, explain_gateway(card));
   return sections;

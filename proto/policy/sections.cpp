@@ -38,7 +38,9 @@ std::string mark_lines(const Lines& before, const Lines& after) {
 Result<settings::Section> SectionText::parse() const {
   QUORATE_TRY(settings::Section top, settings::Section::parse(text, "the policy"));
   QUORATE_TRY(std::vector<settings::Section> inner, top.sections(type, 1));
-  if (inner.empty()) return fail(Code::configuration, "expected a section");
+  if (inner.empty())
+    return fail(Code::configuration,
+                "expected a section in this part of the policy, like [[profile]], but found none");
   return std::move(inner.front());
 }
 

@@ -80,7 +80,8 @@ struct AptReader {
   Status take_field(std::string_view line) {
     const std::string name(line.substr(0, line.find(':')));
     if (name.starts_with("-----BEGIN PGP"))
-      return fail(Code::malformed, "is from a signed file: give Release itself");
+      return fail(Code::malformed,
+                  "is from a signed file: give Release itself, not InRelease or Release.gpg");
     // A line that begins with a hyphen would need an escape in InRelease.
     if (name.size() == line.size() || !is_word(name, 64, "._-") || name[0] == '-')
       return fail(Code::malformed, "is not a Release field, like `Suite: stable`");
@@ -97,7 +98,9 @@ struct AptReader {
   }
 
   Status take_continuation(std::string_view line) {
-    if (seen.empty()) return fail(Code::malformed, "begins with a blank");
+    if (seen.empty())
+      return fail(Code::malformed,
+                  "begins with a blank, but there is no field above it to continue");
     if (digits == 0) {
       // With its line feed, so that it equals nothing that a policy names.
       out.fields.back().second.append("\n").append(line);
@@ -106,7 +109,8 @@ struct AptReader {
     }
     const auto words = words_in(line);
     if (words.size() != 3 || !is_hex(in_lower_case(words[0]), digits) || !decimal(words[1]))
-      return fail(Code::malformed, "is not a hash of its section, a size and a path");
+      return fail(Code::malformed,
+                  "is not `HASH SIZE PATH`, with a hash of the length that its section requires");
     out.is_narrow &= is_hex(words[0], digits) && is_path(words[2], "._+~:@%/-") &&
                      line[line.size() - words[2].size() - 2] != ' ';
     has_strong_hash |= digits >= 64;

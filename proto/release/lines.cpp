@@ -11,7 +11,7 @@ Unexpected<Error> wrong_line(std::size_t index, const std::string& problem) {
 }
 
 Result<std::vector<std::string_view>> printable_lines(std::string_view text) {
-  if (text.empty()) return fail(Code::malformed, "the text to be signed or verified is empty");
+  if (text.empty()) return fail(Code::malformed, "the file to be signed or verified is empty");
   QUORATE_CHECK(text::check_encoding(text));
   if (text::without_bom(text).size() != text.size())
     return wrong_line(0, "begins with a byte-order mark: save it without one");

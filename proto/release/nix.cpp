@@ -76,8 +76,9 @@ Status check_form(const PathInfo& info) {
   for (const std::string& reference : info.references) {
     QUORATE_CHECK(check_path(reference));
     if (reference <= before)
-      return fail(Code::malformed,
-                  "a Nix store path's references must be sorted, without duplicates");
+      return fail(
+          Code::malformed,
+          "the Nix store path's references in the request are not sorted, or have duplicates");
     before = reference;
   }
   return Done{};
@@ -103,7 +104,8 @@ Status check_key_name(std::string_view name) {
   if (!name.empty() && is_printable(name) && name.find_first_of(": ") == std::string_view::npos)
     return Done{};
   return fail(Code::malformed,
-              "the name of a Nix key must have no space or colon, like cache.example.org-1");
+              "the name of a Nix key must be non-empty printable ASCII without a space or colon, "
+              "like cache.example.org-1");
 }
 
 std::string named_text(std::string_view name, ByteView bytes) {

@@ -374,7 +374,8 @@ Result<SignedFile> read_signed(std::string_view file) {
         Code::malformed,
         "the file has more than one signed part, and OpenPGP tools differ in which they read");
   QUORATE_TRY(out.signatures, read_packets(signature_label, file.substr(at)));
-  if (out.signatures.empty()) return fail(Code::malformed, "there is no OpenPGP signature");
+  if (out.signatures.empty())
+    return fail(Code::malformed, "there is no OpenPGP signature in the file");
   return out;
 }
 

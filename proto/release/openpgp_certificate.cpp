@@ -47,10 +47,12 @@ bool SelfSignature::is_plain() const {
 
 Status check_form(const SelfSignature& self) {
   if (self.is_primary && self.user_id.empty())
-    return fail(Code::malformed, "invalid OpenPGP self-signature: only a user id can be primary");
+    return fail(Code::malformed,
+                "invalid OpenPGP self-signature: it is marked as primary, but has no user id");
   if (self.revoked > Revoked::retired)
     return fail(Code::malformed,
-                "invalid OpenPGP self-signature: there is no such reason for a revocation");
+                "invalid OpenPGP self-signature: there is no such reason for a revocation; the "
+                "client is faulty, or from a newer release");
   if (self.revoked != Revoked::no) {
     if (self.expires == 0 && self.user_id.empty()) return Done{};
     return fail(Code::malformed,
@@ -119,7 +121,10 @@ Packets Certificate::packets() const {
 
 Status Certificate::check_created(std::uint64_t created) const {
   if (created == key.created) return Done{};
-  return fail(Code::field_not_allowed, "created: the root keeps its fingerprint " + key.name());
+  return fail(Code::field_not_allowed,
+              "created: another creation time would change the OpenPGP key, and the root keeps its "
+              "fingerprint " +
+                  key.name());
 }
 
 Status Certificate::check_fits(const SelfSignature& self) const {
@@ -127,8 +132,9 @@ Status Certificate::check_fits(const SelfSignature& self) const {
   const std::string id = user_id();
   const auto has_it = [&](const auto& entry) { return entry.first.user_id == self.user_id; };
   if (id.empty() || self.user_id.empty() || std::ranges::any_of(signatures, has_it)) return Done{};
-  return fail(Code::field_not_allowed, "user id: the root keeps its first user id, " +
-                                           printable(id.substr(0, plain_user_id_limit)));
+  return fail(Code::field_not_allowed,
+              "user id: a new one can't be added; the root keeps its first user id, " +
+                  printable(id.substr(0, plain_user_id_limit)));
 }
 
 Status Certificate::merge(const Certificate& other) {
@@ -140,8 +146,9 @@ Status Certificate::merge(const Certificate& other) {
 Result<Certificate> verify_certificate(ByteView bytes, const ssh::PublicKey& root) {
   if (bytes.size() > certificate_limit)
     return fail(Code::too_large, "a root's OpenPGP certificate may have at most 64 KiB");
-  const auto foreign = fail(
-      Code::malformed, "this is not a certificate that `quorate root certify` made for this root");
+  const auto foreign = fail(Code::malformed,
+                            "the stored or received OpenPGP certificate is not one that `quorate "
+                            "root certify` made for this root");
   QUORATE_TRY(const Packets packets, parse_packets(bytes));
   const std::optional<Key> key = packets.size() < 2 ? std::nullopt : key_in(packets.front());
   if (!key || key->root != root) return foreign;

@@ -44,7 +44,9 @@ using RpmEntries = std::map<std::uint32_t, RpmEntry>;
 
 Result<RpmEntries> read_entries(encoding::Reader& in, std::uint32_t region) {
   if (in.u64("the magic").value_or(0) != header_magic)
-    return fail(Code::malformed, "this is not an rpm header");
+    return fail(
+        Code::malformed,
+        "this is not an rpm header: its magic number is missing, so the package is damaged");
   QUORATE_TRY(const std::uint32_t count, in.u32("the number of entries"));
   QUORATE_TRY(const std::uint32_t size, in.u32("the header's size"));
   if (count > max_entries)
@@ -186,7 +188,9 @@ Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet) {
   for (const auto& [tag, entry] : entries) {
     QUORATE_TRY(const ByteView value, value_of(entry));
     if (data.size() + value.size() > max_header_size)  // entries may overlap
-      return fail(Code::too_large, "the rpm package's signatures have more than 16 MiB");
+      return fail(Code::too_large,
+                  "the rpm package's signature header would exceed 16 MiB with the new signature; "
+                  "the package is probably damaged");
     data.resize(data.size() + padding(data.size(), width_of(entry)));
     index.u32(tag).u32(entry.type).u32(static_cast<std::uint32_t>(data.size())).u32(entry.count);
     append(data, value);
@@ -226,7 +230,8 @@ Status check_repomd(std::string_view text) {
   }
   text = without_blanks(text);
   if (text.find("<!") != std::string_view::npos || text.find("<?") != std::string_view::npos)
-    return fail(Code::malformed, "repomd.xml must have no comment, DOCTYPE, CDATA or instruction");
+    return fail(Code::malformed,
+                "repomd.xml must have no comment, DOCTYPE, CDATA or processing instruction");
   if (!skip(text, "<repomd") || text.find_first_of(" \t\r\n>") != 0 || !text.ends_with("</repomd>"))
     return fail(Code::malformed, "this is neither an rpm package nor a repomd.xml");
   return Done{};

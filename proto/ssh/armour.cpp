@@ -133,7 +133,8 @@ std::string to_line(ByteView blob, std::string_view comment) {
 Result<Line> from_line(std::string_view text, std::size_t limit) {
   if (text.ends_with('\n')) text.remove_suffix(1);
   if (!is_one_line(text)) {
-    return fail(Code::malformed, "expected one line without control characters");
+    return fail(Code::malformed,
+                "an OpenSSH key or certificate must be one line without control characters");
   }
   const std::size_t after_type = text.find(' ');
   if (after_type == std::string_view::npos) {
@@ -151,7 +152,9 @@ Result<Line> from_line(std::string_view text, std::size_t limit) {
   if (blob.size() > limit) return larger_than(limit);
   QUORATE_TRY(const std::string inner_type, Reader(blob).text(limit, "the type"));
   if (inner_type != type) {
-    return fail(Code::malformed, "the type on the line does not match the type in its base64");
+    return fail(
+        Code::malformed,
+        "the key type at the start of the OpenSSH line does not match the type in its base64");
   }
   return Line{std::string(type), std::move(blob), std::string(comment)};
 }

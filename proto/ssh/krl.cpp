@@ -105,7 +105,7 @@ Result<Bytes> Krl::bytes() const {
   out.u64(0).string({}).text(comment);  // flags, reserved
   for (const RevokedCertificates& root : roots) {
     if (root.serials.contains(0)) {
-      return fail(Code::malformed, "a revocation list can't name the serial 0");
+      return fail(Code::malformed, "an OpenSSH revocation list (KRL) can't name the serial 0");
     }
     if (root.serials.empty() && root.key_ids.empty()) continue;
     out.u8(certificates).string(revoked_by(root));
