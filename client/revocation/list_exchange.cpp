@@ -149,7 +149,8 @@ Status ListExchange::fetch_indexes(const statement::RootId& root_id, std::vector
       if (!lists_.has(root_id, document)) {
         Result<SignedList> list = lists_.verify(*answers[i]->envelope);
         if (list && list->root_id != root_id)
-          list = fail(Code::signature_invalid, "it belongs to another root");
+          list = fail(Code::signature_invalid,
+                      "the list is signed by another revocation root than the one requested");
         if (!list) {
           warn_once(sources[i].name +
                     " has a revocation list that is not valid: " + list.error().message);

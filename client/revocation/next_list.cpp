@@ -322,7 +322,7 @@ class ListWriter {
         statement::largest_statement) {
       return fail(Code::list_full,
                   "revocation lists were signed concurrently, and their entries together exceed "
-                  "the size limit of one list");
+                  "the size limit of one list, so they can't be merged");
     }
     const ByteView bytes = bytes_of(text);
     // The payload contains user input, so it is validated by the same parser that the nodes use.

@@ -22,7 +22,8 @@ Status check_holds(const Shown& node_state, const SignedList& list) {
     return Done{};
   if (node_state.problem) return Unexpected(*node_state.problem);
   return fail(Code::field_not_allowed, node_state.newest.contains(list.document)
-                                           ? "it holds another list of the same number as well"
+                                           ? "it also holds a different revocation list with the "
+                                             "same number, and the two are not merged yet"
                                            : "it does not hold the newest list");
 }
 
@@ -31,9 +32,12 @@ Status check_is_in_epoch(const home::NodeSnapshot& response, const ceremony::Epo
   if (response.problem) return Unexpected(*response.problem);
   const home::RootAtNode* root = response.root(record.root_id());
   if (root == nullptr || root->record != record)
-    return fail(Code::epoch_behind, "it is not in epoch " + std::to_string(record.members.epoch));
+    return fail(Code::epoch_behind, "it does not have the root " + record.root + " in epoch " +
+                                        std::to_string(record.members.epoch));
   if (!root->handovers.empty() || root->state == wire::RootState::handover_pending)
-    return fail(Code::handover_pending, "it waits for a hand-over");
+    return fail(Code::handover_pending,
+                "it waits for a hand-over after a reshare; run `quorate root handover " +
+                    record.root + "`");
   return Done{};
 }
 

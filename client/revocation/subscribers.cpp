@@ -100,8 +100,9 @@ Result<statement::RevocationEntry> entry_for_subscriber(ByteView request, const 
   QUORATE_TRY(const acme::Revocation checked, acme::check_revocation(decoded, root, issuer, now_s));
   const std::optional<statement::RootId> root_id = statement::root_id_of(issuer.key);
   if (!root_id)
-    return fail(Code::unknown_root,
-                "the key of the certificate's issuer is not of a type that a root can have");
+    return fail(
+        Code::unknown_root,
+        "can't derive a root id from the key of the issuing root; this is a bug, please report it");
   const x509::Certificate& certificate = checked.certificate;
   return statement::RevocationEntry{statement::RevocationType::person,
                                     x509_entry_end(certificate.validity.valid_before),

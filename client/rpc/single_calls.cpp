@@ -66,8 +66,10 @@ Result<ceremony::SignedTranscript> fetch_certificate(NodeConnections& quorum,
     const auto certified = ceremony::verify(known->known);
     if (certified && *certified == record) return known->known;
   }
-  return fail(Code::evidence_missing, "no node that was asked shows the certificate of the root " +
-                                          record.root + " to this client");
+  return fail(Code::evidence_missing,
+              "no node that was asked sent this client a valid signed transcript for the current "
+              "epoch of the root " +
+                  record.root);
 }
 
 std::vector<NodeTrustDocument> query_trust_documents(NodeConnections& quorum,
@@ -100,7 +102,8 @@ std::vector<NodeInbox> query_inboxes(NodeConnections& quorum,
   std::vector<std::size_t> indexes;
   for (const auto& [node, description] : described) {
     out.push_back(
-        {node, fail(Code::unknown_kind, "its release does not store requests for approvers")});
+        {node, fail(Code::unknown_kind,
+                    "its release does not store requests for approvers; upgrade that node")});
     Link* const link = quorum.find(node.identity);
     if (!description) {
       out.back().pending_requests = Unexpected<Error>(description.error());
@@ -131,7 +134,9 @@ std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescr
     } else if (!description->details || !description->details->caller.is_guest()) {
       continue;  // a release without details describes itself to its own clients only
     } else if (link == nullptr || !description->features.contains(encoding::guests_feature)) {
-      out.back().lasts_s = fail(Code::unknown_kind, "its release does not support guests");
+      out.back().lasts_s = fail(Code::unknown_kind,
+                                "its release does not support guests; its operator must upgrade "
+                                "it, or admit this client");
     } else {
       questions.push_back({link, call});
       indexes.push_back(out.size() - 1);
@@ -228,7 +233,9 @@ Result<std::string> fetch_offer(const home::Address& address, const ed25519::Sig
   loop.run();
   if (!response && response.error().code != Code::not_pinned) return Unexpected(response.error());
   if (!response || response->description().details().offer().empty())
-    return fail(Code::unreachable, "the node at " + address.text() + " is not being set up");
+    return fail(Code::unreachable, "the node at " + address.text() +
+                                       " is not being set up: its operator has not run `quorate "
+                                       "setup quorum` yet, or its set-up is over");
   return response->description().details().offer();
 }
 

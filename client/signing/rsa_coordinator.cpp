@@ -89,7 +89,8 @@ Status RsaCoordinator::take(Node& node, const PartialArrived& event) {
     return fail(Code::malformed,
                 "sent something other than its partial signature of this document");
   if (!encoding::verifies(node.identity, body.label(), event.partial.body, event.partial.signature))
-    return fail(Code::signature_invalid, "did not sign its partial signature");
+    return fail(Code::signature_invalid,
+                "sent a partial signature without a valid signature by its identity key");
   node.state = State::answered;
   if (answers_.contains(event.node)) return take_proof(event);
 

@@ -112,7 +112,8 @@ Result<SignerPool::Approval> SignerPool::check_approval(const Node& node, ByteVi
       ledger::open_verdict(bytes, receipt_context_for(node), approval_receipts, task_.verdicts));
   const auto& verdict = std::get<ledger::Verdict>(opened.record.body);
   if (verdict.decision != ledger::Decision::approve || verdict.document != document_) {
-    return fail(Code::message_differs, "signed, without a verdict that approves this document");
+    return fail(Code::message_differs,
+                "sent a partial signature, but its ledger record does not approve this document");
   }
   Approval approval{std::move(opened.as_sent), {{}, std::move(opened.record), {}, {}}};
   if (opened.receipt)

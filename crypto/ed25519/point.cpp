@@ -21,7 +21,9 @@ Result<std::vector<Point>> Point::parse_all(std::span<const ByteView> encoded) {
   std::vector<Point> points(encoded.size(), Point());
   std::vector<vartime::Decoded> decoded(encoded.size());
   for (std::size_t i = 0; i < encoded.size(); ++i) {
-    if (encoded[i].size() != 32) return fail(Code::malformed, "a point must have 32 bytes");
+    if (encoded[i].size() != 32)
+      return fail(Code::malformed,
+                  "an encoded Ed25519 point (a public key or commitment) is not 32 bytes long");
     std::copy(encoded[i].begin(), encoded[i].end(), points[i].bytes_.begin());
     decoded[i].encoding = points[i].bytes_;
   }
@@ -29,7 +31,8 @@ Result<std::vector<Point>> Point::parse_all(std::span<const ByteView> encoded) {
     std::erase_if(decoded,
                   [](const auto& point) { return point.encoding == vartime::Encoding{1}; });
   if (!vartime::fastest_curve().decode_prime_order(decoded))
-    return fail(Code::malformed, "not a point of the Ed25519 prime-order group");
+    return fail(Code::malformed,
+                "a public key or commitment is not a point of the Ed25519 prime-order group");
   if (QUORATE_PLANTED(identity_point)) return points;
   for (std::size_t i = 0; i < points.size(); ++i) points[i].x_ = decoded[i].x;
   return points;

@@ -31,7 +31,9 @@ Result<Point> PublicSum::value_vartime() const {
   if (!base_.is_zero()) terms.push_back(base_term(base_.bytes()));
   const vartime::Decoded sum = curve.sum(terms);
   if (sum.encoding == vartime::Encoding{1})
-    return fail(Code::identity_reached, "a sum of points came out as the identity");
+    return fail(Code::identity_reached,
+                "Ed25519 keys or commitments sum to the identity point; only a faulty member or a "
+                "bug can cause this");
   Point point;
   point.bytes_ = sum.encoding;
   point.x_ = sum.x;

@@ -25,12 +25,15 @@ Scalar Scalar::reduce(const ByteArray<64>& wide) {
 }
 
 Result<Scalar> Scalar::parse(ByteView canonical) {
-  if (canonical.size() != 32) return fail(Code::malformed, "a scalar must have 32 bytes");
+  if (canonical.size() != 32)
+    return fail(Code::malformed, "an Ed25519 scalar in a signature or proof is not 32 bytes long");
   ByteArray<64> wide{};
   std::copy(canonical.begin(), canonical.end(), wide.begin());
   const Scalar reduced = reduce(wide);
   if (!std::equal(canonical.begin(), canonical.end(), reduced.bytes_.begin())) {
-    return fail(Code::malformed, "a scalar must be smaller than the group order");
+    return fail(Code::malformed,
+                "an Ed25519 scalar in a signature or proof is malformed: it is not smaller than "
+                "the group order");
   }
   return reduced;
 }
@@ -90,7 +93,8 @@ Result<SecretScalar> SecretScalar::parse(std::span<std::uint8_t, 32> wiped_sourc
   crypto_core_ed25519_scalar_reduce(scalar.bytes_.writable().data(), wide.expose().data());
   // The input is canonical if reducing it changes nothing. libsodium 1.0.18 exports no direct test.
   if (sodium_memcmp(scalar.expose().data(), input.expose().data(), 32) != 0) {
-    return fail(Code::malformed, "a secret scalar must be smaller than the group order");
+    return fail(Code::malformed,
+                "the key share is damaged: its value is not smaller than the Ed25519 group order");
   }
   return scalar;
 }

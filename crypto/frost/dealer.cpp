@@ -27,7 +27,8 @@ Scalar proof_challenge(Identifier dealer, const Point& constant, const Point& co
 
 Result<Proof> Proof::parse(ByteView bytes) {
   if (bytes.size() != 64)
-    return fail(Code::malformed, "malformed proof of possession: a proof must have 64 bytes");
+    return fail(Code::malformed,
+                "malformed proof of possession: the dealer's proof is not 64 bytes long");
   QUORATE_TRY(const Point commitment, Point::parse(bytes.first(32)));
   QUORATE_TRY(const Scalar response, Scalar::parse(bytes.subspan(32)));
   return Proof{commitment, response};
@@ -63,7 +64,8 @@ Result<Polynomial> Polynomial::of(std::vector<SecretScalar> coefficients) {
                                     [](const SecretScalar& c) { return c.is_zero(); });
   if (coefficients.empty() || has_zero) {
     return fail(Code::malformed,
-                "can't split the key into shares: a polynomial needs coefficients other than zero");
+                "can't split the key into shares: the sharing polynomial is empty or has a zero "
+                "coefficient; this is a bug, please report it");
   }
   return Polynomial(std::move(coefficients));
 }

@@ -37,7 +37,10 @@ bool is_usable(const ReceivePublicKey& key) {
 
 Result<Envelope> seal(const SecretScalar& share, const ReceivePublicKey& receiver,
                       Entropy& entropy) {
-  if (!is_usable(receiver)) return fail(Code::malformed, "a receive key of low order");
+  if (!is_usable(receiver))
+    return fail(
+        Code::malformed,
+        "can't encrypt a share: the receiving member sent an invalid (low-order) X25519 key");
   const ReceiveKey ephemeral = ReceiveKey::generate(entropy);
 
   // As in libsodium's sealed box, the nonce is BLAKE2b(ephemeral key ‖ receiver's key).
@@ -60,11 +63,13 @@ Result<SecretScalar> open(const Envelope& envelope, const ReceiveKey& key) {
   SecretBytes<32> opened;
   if (crypto_box_seal_open(opened.writable().data(), envelope.data(), envelope.size(),
                            key.public_key.data(), key.secret.expose().data()) != 0) {
-    return fail(Code::envelope_invalid, "the envelope can't be decrypted");
+    return fail(Code::envelope_invalid,
+                "the encrypted share that a dealer sent to this node can't be decrypted");
   }
   Result<SecretScalar> share = SecretScalar::parse(opened.writable());
   if (!share)
-    return fail(Code::share_invalid, "the dealt share is not smaller than the group order");
+    return fail(Code::share_invalid,
+                "a dealer sent this node an invalid share: it is not smaller than the group order");
   return share;
 }
 

@@ -60,21 +60,23 @@ Package::Package(const Quorum& quorum, Bytes message, std::vector<Commitment> ch
 
 Result<Package> Package::make(const Quorum& quorum, Bytes message, std::vector<Commitment> chosen) {
   if (chosen.size() != quorum.threshold) {
-    return fail(Code::wrong_participants, "this root signs with exactly " +
-                                              std::to_string(quorum.threshold) + " members, not " +
-                                              std::to_string(chosen.size()));
+    return fail(Code::wrong_participants,
+                "invalid signing package from the client: this root signs with exactly " +
+                    std::to_string(quorum.threshold) + " members, not " +
+                    std::to_string(chosen.size()));
   }
   const std::vector<Identifier> signers = signers_of(chosen);
   if (QUORATE_PLANTED(any_signer)) return Package(quorum, std::move(message), std::move(chosen));
   if (!is_strictly_ascending(signers)) {
     return fail(Code::wrong_participants,
-                "invalid signing package: the commitments are not in ascending order of signer");
+                "invalid signing package from the client: the commitments are not in ascending "
+                "order of signer");
   }
   for (const Identifier signer : signers) {
     if (std::find(quorum.members.begin(), quorum.members.end(), signer) == quorum.members.end()) {
-      return fail(Code::wrong_participants, "invalid signing package: participant " +
-                                                std::to_string(signer.number()) +
-                                                " is not a member");
+      return fail(Code::wrong_participants,
+                  "invalid signing package from the client: participant " +
+                      std::to_string(signer.number()) + " is not a member");
     }
   }
   return Package(quorum, std::move(message), std::move(chosen));
@@ -117,12 +119,13 @@ Result<Scalar> lagrange_coefficient(std::span<const Identifier> set, Identifier 
                                     std::uint16_t x) {
   if (!is_strictly_ascending(set) && !QUORATE_PLANTED(any_signer)) {
     return fail(Code::wrong_participants,
-                "invalid set of participants: the set is not strictly ascending");
+                "invalid set of participants: the set is not strictly ascending; this is a bug, "
+                "please report it");
   }
   if (std::find(set.begin(), set.end(), signer) == set.end()) {
-    return fail(Code::unknown_participant, "invalid set of participants: participant " +
-                                               std::to_string(signer.number()) +
-                                               " is not in the set");
+    return fail(Code::unknown_participant,
+                "invalid set of participants: participant " + std::to_string(signer.number()) +
+                    " is not in the set; this is a bug, please report it");
   }
   // Compute the product of (x - j) / (i - j) over all j != i, where i is `signer`. The denominator
   // is nonzero, because the indices are distinct and far below the group order.

@@ -50,7 +50,9 @@ Status check_share(Identifier receiver, const SecretScalar& share, const Commitm
 
 Result<Outcome> combine(std::span<const Commitments> deals, std::span<const Identifier> members) {
   if (deals.empty())
-    return fail(Code::wrong_participants, "can't compute the new share: no deals to combine");
+    return fail(
+        Code::wrong_participants,
+        "can't compute the new share: no deals to combine; this is a bug, please report it");
   std::size_t threshold = 0;
   for (const Commitments& deal : deals) threshold = std::max(threshold, deal.size());
   const bool is_same = std::all_of(deals.begin(), deals.end(), [&](const Commitments& deal) {

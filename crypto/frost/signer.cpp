@@ -48,13 +48,15 @@ Result<Response> respond(const Share& share, NoncePair nonce, const Package& pac
   QUORATE_INVARIANT(nonce.commitment_.signer == share.holder);
 
   if (package.epoch() != share.epoch) {
-    return fail(Code::wrong_epoch,
-                "invalid signing package: the package is for another epoch of this root");
+    return fail(
+        Code::wrong_epoch,
+        "the client's signing package is for another epoch of the root than this node's share");
   }
   const Commitment* own_commitment = package.find(share.holder);
   if (own_commitment == nullptr || *own_commitment != nonce.commitment_) {
-    return fail(Code::commitment_mismatch,
-                "invalid signing package: the package does not carry this nonce's commitment");
+    return fail(
+        Code::commitment_mismatch,
+        "the client's signing package lacks this node's nonce commitment, or has a different one");
   }
 
   const BindingFactors factors = binding_factors(package);
@@ -62,7 +64,8 @@ Result<Response> respond(const Share& share, NoncePair nonce, const Package& pac
   const SecretScalar bound = nonce.hiding_ + factors.at(share.holder) * nonce.binding_;
   if (bound.is_zero())
     return fail(Code::identity_reached,
-                "can't make a partial signature: our own nonces cancel each other");
+                "can't make a partial signature: this node's nonces sum to zero; this is a bug, "
+                "please report it");
   QUORATE_TRY(const Point commitment, group_commitment(package, factors));
   const Scalar c = challenge(commitment, package.group_key(), package.message());
   const Scalar lambda = lagrange_coefficient(package, share.holder);

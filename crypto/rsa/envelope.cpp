@@ -36,7 +36,10 @@ Result<Bytes> seal(const Share& share, const DealContext& context,
                    const dkg::ReceivePublicKey& receiver, Entropy& entropy) {
   const dkg::ReceiveKey ephemeral = dkg::ReceiveKey::generate(entropy);
   const auto shared = dkg::box_key(ephemeral, receiver);
-  if (!shared) return fail(Code::malformed, "can't encrypt a share to a receive key of low order");
+  if (!shared)
+    return fail(
+        Code::malformed,
+        "can't encrypt a share: the receiving member sent an invalid (low-order) X25519 key");
   Bytes envelope(envelope_size(context.dealt_bits));
   std::ranges::copy(ephemeral.public_key, envelope.begin());
   ScratchBytes plain(envelope.size() - crypto_box_SEALBYTES);
@@ -51,7 +54,8 @@ Result<Bytes> seal(const Share& share, const DealContext& context,
 Result<Share> open(ByteView envelope, const DealContext& context, std::uint16_t holder,
                    const dkg::ReceiveKey& key) {
   if (envelope.size() != envelope_size(context.dealt_bits))
-    return fail(Code::deal_invalid, "this member's sealed share has a wrong size");
+    return fail(Code::deal_invalid,
+                "the encrypted share that the dealer sent to this member has the wrong size");
   dkg::ReceivePublicKey ephemeral;
   std::copy_n(envelope.begin(), ephemeral.size(), ephemeral.begin());
   const ByteView box = envelope.subspan(ephemeral.size());
@@ -60,7 +64,8 @@ Result<Share> open(ByteView envelope, const DealContext& context, std::uint16_t 
   ScratchBytes plain(envelope.size() - crypto_box_SEALBYTES);
   if (!shared || crypto_box_open_easy_afternm(plain.expose().data(), box.data(), box.size(),
                                               nonce.data(), shared->expose().data()) != 0)
-    return fail(Code::deal_invalid, "this member's sealed share can't be decrypted");
+    return fail(Code::deal_invalid,
+                "the encrypted share that the dealer sent to this member can't be decrypted");
   return Share{holder, SecretInteger(plain.expose())};
 }
 

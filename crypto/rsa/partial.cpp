@@ -163,10 +163,12 @@ Result<Bytes> combine(const Sharing& sharing, const Padded& message, const Parti
       partials.rbegin()->first > members)
     return fail(Code::wrong_participants,
                 "wrong set of RSA signers: a signature takes the partials of exactly " +
-                    std::to_string(sharing.threshold) + " members");
+                    std::to_string(sharing.threshold) +
+                    " members; this is a bug, please report it");
   const auto invalid = [] {
     return fail(Code::partial_invalid,
-                "these partial signatures do not combine into a valid signature");
+                "these partial signatures do not combine into a valid signature: at least one "
+                "member sent a wrong one");
   };
   const Modulus modulus{Integer(sharing.modulus)};
   const Integer delta = factorial(members);

@@ -78,7 +78,7 @@ Status check_presented(const Task& task, const prober::Presented& presented,
     return fail(Code::proof_absent, from + " presented a certificate " + detail);
   };
   if (presented.alpn != "acme-tls/1")
-    return fail(Code::proof_absent, from + " did not agree on acme-tls/1");
+    return fail(Code::proof_absent, from + " did not negotiate the ALPN protocol acme-tls/1");
   if (presented.names.size() != 1)
     return absent("with " + std::to_string(presented.names.size()) + " names instead of one");
   if (!is_the_name(task.name, presented.names.front())) return absent("for another name");
@@ -109,7 +109,8 @@ Result<Target> follow(const Task& task, const Target& from, std::string_view loc
     location.remove_prefix(2);
     std::string authority = in_lower_case(location.substr(0, location.find('/')));
     location.remove_prefix(authority.size());
-    if (authority.find('@') != authority.npos) return refuse("to a URL with a user");
+    if (authority.find('@') != authority.npos)
+      return refuse("to a URL with a user name (user@host)");
     const std::size_t colon = authority.rfind(':');
     to.port = colon == authority.npos ? std::nullopt
                                       : whole_number<std::uint16_t>(authority.substr(colon + 1));
@@ -125,7 +126,8 @@ Result<Target> follow(const Task& task, const Target& from, std::string_view loc
   if (is_unchecked && location.starts_with('/') && location.size() < 256 &&
       is_made_of(location, Letters::any_case, "/._-"))
     to.path = location;
-  if (location != to.path) return refuse("to another path, or with a query");
+  if (location != to.path)
+    return refuse("to another path, or with a query; a redirect must keep the challenge path");
   if (!is_unchecked && to.host != task.name && !task.scope.empty() &&
       !x509::covers(task.scope, to.host))
     return refuse("to a host outside the root's scope");

@@ -113,7 +113,9 @@ class ChallengeValidation::State {
     deadline_ms_ = now_ms + validation_limit_ms;
     const bool is_host = task_.name.type == x509::NameType::host;
     if (is_by_dns() ? !is_host : acme::is_wildcard(task_.name))
-      return refuse({Code::proof_absent, "this challenge type can't validate that kind of name"});
+      return refuse({Code::proof_absent,
+                     "this challenge type can't validate that kind of name: a wildcard needs a DNS "
+                     "challenge, and an IP address needs http-01 or tls-alpn-01"});
     if (is_host && !task_.identity.empty()) return query(host_, RecordType::caa);
     return after_caa({});
   }
@@ -323,7 +325,8 @@ class ChallengeValidation::State {
     if (!is_redirect(page.status) || page.location.empty())
       return conclude(check_page(task_, page, peer()));
     if (++redirects_ > redirects_limit)
-      return refuse({Code::address_not_allowed, peer() + " redirected after 5 redirects"});
+      return refuse({Code::address_not_allowed,
+                     peer() + " redirected again after 5 redirects, which is the limit"});
     Result<Target> next = follow(task_, target_, page.location);
     if (!next) return refuse({next.error().code, peer() + " redirected " + next.error().message});
     if (next->port && std::ranges::count(settings_.redirect_ports, *next->port) == 0) {

@@ -8,7 +8,9 @@ namespace quorate::node {
 
 Status check_own_stamp(const acme::Order& order, const ed25519::Point& self) {
   if (QUORATE_PLANTED(stamp_unchecked) || acme::has_stamp_of(order, self)) return Done{};
-  return fail(Code::order_invalid, "this node has not stamped the order");
+  return fail(Code::order_invalid,
+              "this node has not stamped the order: the ACME front end sent it without this node's "
+              "stamp; create a new order");
 }
 
 Status check_validators(const acme::Evidence& evidence, const ed25519::Point& self,

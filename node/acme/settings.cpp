@@ -80,9 +80,10 @@ Result<prober::Endpoint> parse_server(std::string_view text) {
                                  ? std::uint16_t{53}
                                  : whole_number<std::uint16_t>(text.substr(at + 1)).value_or(0);
   if (!network || !is_made_of(address, Letters::any_case, ".:") || port == 0) {
-    return fail(Code::configuration, "`" + printable(text) +
-                                         "` is not a server: write its address, as 10.0.0.53 or "
-                                         "2001:db8::53, and another port as 10.0.0.53@5353");
+    return fail(Code::configuration,
+                "`" + printable(text) +
+                    "` is not a DNS server address: write its IP address, as 10.0.0.53 or "
+                    "2001:db8::53, and another port as 10.0.0.53@5353");
   }
   Bytes bytes = network->masked();
   bytes.resize(bytes.size() / 2);
@@ -143,7 +144,8 @@ Status check(const Settings& settings) {
       dns.unsigned_zones.size() > prober::unsigned_limit ||
       std::ranges::any_of(dns.zones, has_too_many)) {
     return fail(Code::configuration,
-                "the limit is 8 resolvers, 64 zones of 8 servers each, and 32 unsigned zones");
+                "too many DNS servers or zones for ACME validation: the limit is 8 resolvers, 64 "
+                "zones of 8 servers each, and 32 unsigned zones");
   }
   if (settings.http_port == 0 || settings.tls_port == 0)
     return fail(Code::configuration,

@@ -70,7 +70,7 @@ CeremonyReply Activation::on(const ceremony::call::Activate& call) {
   QUORATE_CHECK(ceremony::check(proposal));
   if (transcript.confirms.empty())
     return fail(Code::wrong_participants,
-                "the ceremony's signed transcript has no confirmation from any member");
+                "the signed transcript that the client sent has no confirmation from any member");
   QUORATE_TRY(const ceremony::Confirm first,
               ceremony::decode_confirm(transcript.confirms.front().body));
   EpochRecord claimed = base_of(proposal);
@@ -113,7 +113,7 @@ CeremonyReply Activation::on(const ceremony::call::Activate& call) {
   if (has_namesake)
     return refuse(Code::limits,
                   "another ceremony has this name in the token: keys are named after a prefix of "
-                  "the ceremony id, and both ids have the same prefix");
+                  "the ceremony id, and both ids have the same prefix; make a new proposal");
   CeremonyRow row = known ? *std::move(known) : CeremonyRow();
   return is_member ? activate_member(certified, std::move(row))
                    : give_share_up(certified, std::move(row));
@@ -169,8 +169,8 @@ CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRo
   const std::uint64_t epoch = record.members.epoch;
   QUORATE_TRY(const bool is_spoiled, store_.marks().has(Mark::spoiled, certified.id));
   if (own == nullptr && !has_share && is_spoiled) {
-    return refuse(Code::root_exists,
-                  "this node has confirmed another root called " + record.root + " since");
+    return refuse(Code::root_exists, "this node has confirmed another root called " + record.root +
+                                         " since this ceremony, and has no share from this one");
   }
   // A joining node that has confirmed a ceremony has a share to lose, although it has no root yet.
   QUORATE_TRY(const std::vector<CeremonyRow> others, store_.ceremonies().unfinished(record.root));
@@ -254,7 +254,9 @@ CeremonyReply Activation::give_share_up(const Certified& certified, CeremonyRow 
       ceremony::proposal_namespace, transcript.proposal, transcript.administrators);
   if (!QUORATE_PLANTED(unchecked_eviction)) {
     if (certified.proposal.kind == Kind::import) {
-      return refuse(Code::base_differs, "an import can't remove a member from a root");
+      return refuse(Code::base_differs,
+                    "the client sent the signed transcript of an import that leaves this node out, "
+                    "but an import can't remove a member from a root");
     }
     if (!consents && consents.error().code == Code::io) return refuse(consents.error());
     if (!consents) return refuse(Code::administrators_missing, consents.error().message);

@@ -23,8 +23,8 @@ namespace {
 constexpr const char* of_operators = " (operators)";
 
 Unexpected<Error> other_base(const StoredRoot& own) {
-  return fail(Code::base_differs, "the proposal does not begin from root " + own.record.root +
-                                      " as this node has it, in epoch " +
+  return fail(Code::base_differs, "the proposal is based on another state of root " +
+                                      own.record.root + " than this node has, which is epoch " +
                                       std::to_string(own.record.members.epoch));
 }
 
@@ -55,7 +55,8 @@ Status check_not_barred(store::Store& store, const StoredRoot* own, const Propos
     if (record.members.epoch < proposal.target.epoch) return Done{};
     return fail(Code::epoch_used, "this node has confirmed epoch " +
                                       std::to_string(record.members.epoch) +
-                                      " of that root; propose a greater one");
+                                      " of that root in an unfinished ceremony; finish that "
+                                      "ceremony, or propose a later epoch");
   }
   if (own != nullptr || (!has_name && !has_key)) return Done{};
   QUORATE_TRY(const bool is_spoiled, store.marks().has(store::Mark::spoiled, confirmed.id));
@@ -152,7 +153,7 @@ Status check_timed_refresh(const config::NodeConfig& config, const StoredRoot& o
 Result<Proposal> stored_proposal(ByteView bytes) {
   Result<Proposal> proposal = ceremony::decode_proposal(bytes);
   if (!proposal || !ceremony::check(*proposal))
-    return fail(Code::io, "a stored proposal is damaged in the node's database");
+    return fail(Code::io, "the node's database is damaged: a stored ceremony proposal is invalid");
   return proposal;
 }
 

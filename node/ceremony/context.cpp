@@ -61,7 +61,8 @@ Status CeremonyContext::check_fits(const Proposal& proposal) {
   // then sign a second hello for a ceremony that it has forgotten, which would prove it faulty.
   if (own->state == StoredRoot::State::active && roots_.is_unverified(proposal.root)) {
     return fail(Code::custody_unavailable,
-                "the key of this node's share is not visible in the token yet");
+                "the key of this node's share is not visible in the token yet; if that lasts, "
+                "check that all replicas use the same PKCS#11 token");
   }
   QUORATE_TRY(const bool is_forgotten, store_.marks().has(Mark::forgotten, ceremony::id(proposal)));
   if (is_forgotten || proposal.not_before < own->lifecycle.refuses_before) {

@@ -74,8 +74,9 @@ Answered<ceremony::Hellos> Dealing::hear(const CeremonyRow& row, const Proposal&
   if (self != nullptr &&
       (!row.hello ||
        hellos[ceremony::position(proposal.target, self->index)].body != row.hello->body)) {
-    return refuse(Code::message_differs,
-                  "the hello under this node's name is not the one that it sent");
+    return refuse(
+        Code::message_differs,
+        "the client relayed a hello in this node's name that is not the one that it sent");
   }
   return *std::move(verified);
 }
@@ -88,14 +89,17 @@ CeremonyReply Dealing::on(const ceremony::call::Hellos& call) {
     return other_inputs("hellos");
   }
   if (row.state != CeremonyState::hello_sent) {
-    return refuse(Code::message_differs, "the ceremony has gone on without this node's deal");
+    return refuse(Code::message_differs,
+                  "the ceremony has gone on without this node's deal, so the client's request to "
+                  "deal comes too late");
   }
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
   if (proposal.has_rsa_dealer()) return open_random(std::move(row), proposal, call.messages);
   const Member* self = proposal.dealers().find(identity_.public_key());
   if (self == nullptr)
-    return refuse(Code::not_a_member,
-                  "this node has no share to deal: the proposal does not list it as a dealer");
+    return refuse(
+        Code::not_a_member,
+        "the client asked this node to deal, but the proposal does not list it as a dealer");
   QUORATE_CHECK(context_.check_window(proposal));
   const StoredRoot* own = roots_.find(proposal.root);
   if (proposal.kind != Kind::create) QUORATE_CHECK(check_has_base(own, proposal));
@@ -129,11 +133,14 @@ Answered<Received> Dealing::receive(const CeremonyRow& row, const std::vector<Si
     return context_.ended(row);
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
   if (proposal.has_rsa_dealer())
-    return refuse(Code::malformed, "the single deal of an RSA root can't be checked in advance");
+    return refuse(Code::malformed,
+                  "the client requested an advance check of a new RSA root's single deal, which "
+                  "the protocol does not have; this is a bug in the client");
   const Member* self = proposal.target.find(identity_.public_key());
   if (self == nullptr)
-    return refuse(Code::not_a_member,
-                  "this node receives no share in this ceremony, so it has no deal to check");
+    return refuse(
+        Code::not_a_member,
+        "the client asked this node to check deals, but it receives no share in this ceremony");
   std::vector<Signed> hellos = row.hellos;
   auto first_deal = messages.begin();
   if (proposal.sharing() == dkg::Sharing::reshare) {
@@ -143,7 +150,8 @@ Answered<Received> Dealing::receive(const CeremonyRow& row, const std::vector<Si
     if (row.deal && !are_same_bodies(row.hellos, hellos)) return other_inputs("hellos");
   } else if (!row.deal) {
     return refuse(Code::message_differs,
-                  "ceremony step out of order: this node has not dealt yet: the hellos come first");
+                  "ceremony step out of order: the client sent deals before the hellos, so this "
+                  "node has not dealt yet");
   }
   std::vector<Signed> deals(first_deal, messages.end());
   QUORATE_CHECK(context_.check_window(proposal));
@@ -167,8 +175,9 @@ Answered<Received> Dealing::receive(const CeremonyRow& row, const std::vector<Si
     const ceremony::Deal& deal = (*decoded)[i];
     const bool is_own = as_dealer != nullptr && as_dealer->index == deal.sender;
     if (is_own && (!row.deal || deals[i].body != row.deal->body)) {
-      return refuse(Code::message_differs,
-                    "the deal under this node's name is not the one that it sent");
+      return refuse(
+          Code::message_differs,
+          "the client relayed a deal in this node's name that is not the one that it sent");
     }
   }
   const StoredRoot* refreshed =
@@ -282,7 +291,7 @@ CeremonyReply Dealing::receive_rsa(CeremonyRow row, const Proposal& proposal,
                                    const std::vector<Signed>& deals) {
   if (row.state == store::CeremonyState::hello_sent)
     return refuse(Code::message_differs,
-                  "ceremony step out of order: the hellos come before the deal");
+                  "ceremony step out of order: the client sent the deal before the hellos");
   if (row.state != store::CeremonyState::dealt) return context_.ended(row);
   QUORATE_CHECK(context_.check_window(proposal));
   QUORATE_CHECK(context_.check_fits(proposal));

@@ -136,7 +136,8 @@ Result<ceremony::HandoverNote> HandOvers::own_note(const Give& call, std::uint64
   if (note.list_roots.size() > ceremony::max_list_roots ||
       note.retirements.size() > ceremony::max_retirements || parts.size() > ceremony::max_parts) {
     return fail(Code::too_large,
-                "a hand-over carries at most 64 revocation roots, 64 retirements and 1,024 parts");
+                "this node's state is too large to hand over: a hand-over carries at most 64 "
+                "revocation roots, 64 retirements and 1,024 parts");
   }
   offered_.clear();
   offered_s_ = now_s;
@@ -158,7 +159,8 @@ Answered<Given> HandOvers::give(const Give& call, std::uint64_t now_s,
   const auto part = offered_.find(*call.part);
   if (part == offered_.end())
     return refuse(Code::part_gone,
-                  "this node's state has changed since its hand-over note: request a new one");
+                  "this node's state has changed since its hand-over note: the client must request "
+                  "a new note");
   return Given{std::nullopt, part->second};
 }
 
@@ -433,7 +435,8 @@ Answered<MissingParts> HandOvers::take(const ed25519::Point& client, const Take&
     QUORATE_TRY(collection, choose_notes(*row, call.notes, now_s, shared.stored_changes));
   } else if (!collection || collection->transcript != call.transcript) {
     return refuse(Code::part_gone,
-                  "this node has no hand-over notes from this client: send them first");
+                  "this node has no hand-over notes from this client: the client must send the "
+                  "notes again before their parts");
   }
   if (!call.part.empty()) QUORATE_CHECK(add_part(*collection, call.part, shared));
   if (collection->lacking.empty()) {

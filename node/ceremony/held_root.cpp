@@ -19,7 +19,8 @@ Status read_retirements(store::Store& store, StoredRoot& root) {
   for (const store::RetirementRow& row : rows) {
     const Result<Retirement> retirement = ceremony::decode_retirement(row.body);
     if (!retirement)
-      return fail(Code::io, "a stored retirement of " + root.record.root + " is damaged");
+      return fail(Code::io, "a stored retirement of " + root.record.root +
+                                " is damaged in the node's database");
     if (retirement->what == Retirement::What::take_back) continue;
     const Bytes take_back_body = encode(Retirement{Retirement::What::take_back, retirement->root_id,
                                                    retirement->from, retirement->until});
@@ -46,7 +47,8 @@ Result<std::uint64_t> greatest_marked(store::Store& store, store::Mark mark,
 
 Result<StoredRoot> read_stored_root(store::Store& store, const store::RootRow& row,
                                     const ed25519::Point& identity) {
-  const auto damaged = fail(Code::io, "the stored record of root " + row.name + " is damaged");
+  const auto damaged = fail(
+      Code::io, "the stored record of root " + row.name + " is damaged in the node's database");
   Result<ceremony::EpochRecord> record = ceremony::decode_epoch_record(row.record);
   if (!record || record->root_id() != row.root_id) return damaged;
   StoredRoot root{*std::move(record), StoredRoot::State::active, {row.ceremony}};
@@ -54,7 +56,9 @@ Result<StoredRoot> read_stored_root(store::Store& store, const store::RootRow& r
   if (!row.share) {
     root.state = self == nullptr ? StoredRoot::State::removed : StoredRoot::State::share_missing;
   } else if (self == nullptr) {
-    return fail(Code::io, "this node's identity is not a member of its own root " + row.name);
+    return fail(Code::io, "this node's identity is not a member of its own root " + row.name +
+                              ": the identity key and the database are from different nodes, or "
+                              "the database is damaged");
   } else {
     root.share = StoredRoot::Share{self->index, std::nullopt, *row.share};
     if (const auto* commitments = std::get_if<dkg::Commitments>(&root.record.key)) {
@@ -90,8 +94,9 @@ Status StoredRoot::check_share() const {
                       record.root +
                       " yet: if that lasts, check that all replicas use one token, not copies");
     case State::share_missing:
-      return fail(Code::share_missing, "this node lost its share of root " + record.root +
-                                           ": it takes part again after a repair");
+      return fail(Code::share_missing,
+                  "this node lost its share of root " + record.root +
+                      ": it takes part again after a repair (`quorate root repair`)");
     case State::rolled_back:
       if (key_unseen_since_ms) {
         return fail(Code::rolled_back,

@@ -44,7 +44,8 @@ CommandResult<std::string> trust_lines(const std::vector<EpochRecord>& roots,
   std::string text;
   for (const EpochRecord& record : roots) {
     if (statement::release_kind(record.purpose))
-      return usage("verifiers of " + record.root + " store keys in their own format",
+      return usage("the root " + record.root +
+                       " has no trust file, because its verifiers use their own key format",
                    "give them what `quorate root show NAME --format F` prints for each root");
     if (record.purpose == "ssh-host-ca")
       text += "@cert-authority " + (hosts.empty() ? "*" : hosts) + " ";
@@ -62,7 +63,8 @@ CommandResult<TrustFile> trust_file(Client& client, const std::string& name,
   QUORATE_TRY(file.roots, roots_to_trust(client, name));
   const std::string& purpose = file.roots.front().purpose;
   if (!hosts.empty() && purpose != "ssh-host-ca")
-    return usage("--hosts is for a root of purpose ssh-host-ca");
+    return usage(
+        "--hosts is for a root of purpose ssh-host-ca, and this root has another; leave it out");
   if (purpose != x509::root_purpose) {
     QUORATE_TRY(file.text, trust_lines(file.roots, name, hosts));
     return file;

@@ -111,7 +111,7 @@ CommandResult<std::vector<ScrapeTarget>> scrape_targets(const std::vector<Watche
   for (const WatchedNode& node : nodes) {
     if (node.web) addresses.emplace(node.name, node.web->text());
     if (!addresses.contains(node.name))
-      return usage(node.name + " does not say where its metrics are",
+      return usage(node.name + " does not publish the address of its metrics",
                    "its operator sets [web] in node.toml, with `public = true`; if Prometheus "
                    "reaches them another way, add --target " +
                        node.name + "=HOST:PORT");

@@ -48,7 +48,9 @@ CommandResult<std::vector<Machine>> Machine::choose(const std::vector<changes::H
   if (!params.ssh.empty() && params.ssh.size() != names.size())
     return usage("give one --ssh for each name of --node");
   if (params.ssh.empty() && names.size() > 1 && !params.folder)
-    return usage("several nodes on one machine need --dir");
+    return usage(
+        "several nodes on one machine need --dir; if they are on different machines, name those "
+        "with --ssh");
   std::vector<Machine> machines;
   for (const std::string& name : names) {
     const auto host = std::ranges::find_if(hosts, [&](const changes::Host& candidate) {
@@ -56,7 +58,7 @@ CommandResult<std::vector<Machine>> Machine::choose(const std::vector<changes::H
     });
     if (host == hosts.end())
       return usage(
-          utf8::printable(name) + " is not among the hosts",
+          utf8::printable(name) + " is not among the hosts of --hosts",
           "--ssh names your node's machine; if that has another name in --hosts, add --node NAME");
     if (std::ranges::count(machines, host->name,
                            [](const Machine& candidate) { return candidate.host().name; }) > 0)

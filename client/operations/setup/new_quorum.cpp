@@ -96,7 +96,7 @@ NodeEntries entries_of_card(const wire::SignedNodeCard& node) {
 
 CommandResult<changes::QuorumSettings> settings_of(const NewQuorumParams& params) {
   if (!encoding::is_name(params.quorum))
-    return usage("a quorum's name must have " + std::string(encoding::name_rule));
+    return usage("a quorum's name must consist of " + std::string(encoding::name_rule));
   const std::size_t count = params.hosts.size();
   changes::QuorumSettings settings{
       params.quorum, "", params.threshold.value_or(static_cast<std::uint16_t>(count / 2 + 1)), {}};
@@ -111,7 +111,7 @@ CommandResult<changes::QuorumSettings> settings_of(const NewQuorumParams& params
     if (std::ranges::any_of(settings.hosts, [&](const changes::Host& other) {
           return other.name == host.name || other.address == host.address;
         }))
-      return usage("two hosts have the name " + host.name + ", or its address",
+      return usage("the host " + host.name + " has the same name or address as another in --hosts",
                    "NAME=HOST:PORT gives each its own");
     settings.hosts.push_back(std::move(host));
   }
@@ -243,7 +243,7 @@ class Founding {
       if (!are_final) QUORATE_CHECK(show_own_offer(machine));
       QUORATE_TRY(const changes::ReadOffer own, stored_offer(machine.host()));
       if (own.operator_card != own_)
-        return usage("this home began the set-up with another key or machine",
+        return usage("the set-up in this home was begun with another operator name, key or machine",
                      "give the same options as before");
       if (machines_.size() < settings_.hosts.size())
         observer_.note("Read out the code for " + machine.host().name + ": " +
@@ -489,7 +489,8 @@ CommandResult<std::string> write_cards(const changes::Host& host,
 
 CommandResult<NewQuorum> set_up_quorum(const ClientOptions& options, const Observer& observer,
                                        const NewQuorumParams& params) {
-  if (!options.nodes.empty()) return usage("--nodes has no meaning here", "--node names your own");
+  if (!options.nodes.empty())
+    return usage("--nodes has no meaning here", "to name your own node, use --node, without the s");
   QUORATE_TRY(changes::QuorumSettings settings, settings_of(params));
   QUORATE_TRY(std::vector<Machine> machines, Machine::choose(settings.hosts, params.machines));
   QUORATE_TRY(const home::Home home,

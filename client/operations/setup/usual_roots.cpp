@@ -57,7 +57,8 @@ void warn_of_missing_profiles(const Client& client, const QuorumSnapshot& snapsh
     if (!lacking.empty())
       client.observer().warn("warning: " + node_name(client.roster(), node) +
                              " has no profile for " + enumerated(lacking, " or ") +
-                             "; `quorate-node init --usual-profiles` writes them");
+                             "; its operator must add them to its policy (`quorate-node init "
+                             "--usual-profiles` writes them only for a new node)");
   }
 }
 
@@ -232,8 +233,9 @@ CommandResult<std::vector<RootParams>> usual_roots(const UsualRootsParams& param
   QUORATE_CHECK(identities_of(roster, shared.members, "--members"));
   const std::size_t count = shared.members.size();
   if (count < 2)
-    return usage("a quorum needs at least two nodes, and three to survive a failure",
-                 "`quorate roster add CARD ...` adds them");
+    return usage(
+        "a quorum needs at least two nodes, and three to survive a failure",
+        "name at least two with --members, or add nodes with `quorate roster add CARD ...`");
   if (!shared.threshold) shared.threshold = static_cast<std::uint16_t>(count / 2 + 1);
   if (*shared.threshold > count)
     return usage("--threshold is more than the " + std::to_string(count) + " members",

@@ -258,8 +258,9 @@ std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochR
     evidence.certificate = transcript;
     const Result<Path> saved_path = home::Blames(client.home()).keep(evidence);
     if (!saved_path) {
-      client.observer().warn("the proof against " + node.name +
-                             " was not saved: " + saved_path.error().message);
+      client.observer().warn(
+          "the proof that " + node.name +
+          " sent a wrong partial signature could not be saved: " + saved_path.error().message);
     } else if (!saved_path->empty()) {
       files.emplace(node.name, *saved_path);
     }

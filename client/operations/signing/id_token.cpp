@@ -136,7 +136,8 @@ CommandResult<std::string> read_token(const TokenSource& source, const std::stri
   const std::optional<TokenClaims> claims = claims_of(token);
   if (!claims) {
     return usage(
-        "that is not an ID token: expected three parts of base64url, with dots between them");
+        "that is not an ID token: expected three parts of base64url, with dots between them, and "
+        "JSON claims in the second");
   }
   if (claims->is_bound_to(nonce)) return token;
   const std::string audiences = joined(claims->audiences);

@@ -417,7 +417,7 @@ CommandResult<Exit> with_root(Client& client, statement::Kind kind, RequestParam
     return ended;
   }
   client.observer().warn("warning: " + next->root + " can't sign, so " + old.root +
-                         " is asked: " + ended.error().what);
+                         " is tried instead: " + ended.error().what);
   return run(request);
 }
 

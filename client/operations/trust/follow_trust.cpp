@@ -309,7 +309,7 @@ CommandResult<bool> take_bundle(const Observer& observer, TrustStore& stored_tru
   if (error.code == Code::equivocation) return split_error(stored_trust, error);
   if (error.code == Code::io) return Unexpected<Error>(error);
   if (had_begun) {
-    observer.warn(from + " has a trust bundle that is not valid: " + error.message);
+    observer.warn(from + " has a trust bundle that is not valid, and is ignored: " + error.message);
   }
   return false;
 }
@@ -488,7 +488,7 @@ Status HomeLists::store_list(const revocation::SignedList& list) {
   if (outcome) return Done{};
   if (outcome.error().code == Code::io) return Unexpected(outcome.error());
   warn("the revocation list " + std::to_string(list.contents.number) +
-       " is not stored: " + outcome.error().message);
+       " is not stored in this home: " + outcome.error().message);
   return Done{};
 }
 

@@ -56,7 +56,8 @@ class PendingBundle {
     }
     if (const std::optional<std::string> reason = missing()) {
       auto pending =
-          rejection(CommandCode::pending, "the trust bundle " + version + " waits: " + *reason,
+          rejection(CommandCode::pending,
+                    "the trust bundle " + version + " needs more signatures: " + *reason,
                     "send this file to the holders of the other roots, who run " + command + "");
       pending.value().file = file_.string();
       return pending;

@@ -95,9 +95,10 @@ Result<std::optional<RootSource>> source_in(const QuorumAnswers& view,
                 }));
     if (!record) return std::optional<RootSource>();
     if (!signs_access(*record)) {
-      return fail(Code::unknown_kind, "the root " + record->root + " of " + view.home.name +
-                                          " has the purpose " + record->purpose +
-                                          ", which signs no attestations");
+      return fail(Code::unknown_kind,
+                  "the root " + record->root + " of " + view.home.name + " has the purpose " +
+                      record->purpose +
+                      ", which signs no attestations; name a root with the purpose access");
     }
     return std::optional<RootSource>(
         RootSource{root.trust.name, std::move(home), *std::move(record), std::nullopt});
@@ -109,8 +110,8 @@ Result<std::optional<RootSource>> source_in(const QuorumAnswers& view,
               }));
   if (!record) {
     return fail(Code::unknown_root,
-                "this node is not a member of any root with the purpose access, and can't vouch on "
-                "its own");
+                "the node with this key is not a member of any root with the purpose access, so it "
+                "can't sign attestations");
   }
   return std::optional<RootSource>(
       RootSource{root.trust.name, std::move(home), *std::move(record), node});
@@ -196,7 +197,8 @@ Result<ProfileKey> choose(const Ballot<ProfileKey>& ballot, const std::string& w
     if (support.roots.size() == roots) names.insert(key.first);
   }
   if (names.size() == 1) return *best;
-  return fail(Code::profile_unknown, "several profiles may apply, so name one: " + joined(names));
+  return fail(Code::profile_unknown,
+              "several profiles may apply, so name one with --profile: " + joined(names));
 }
 
 }  // namespace

@@ -278,7 +278,9 @@ Gathering::~Gathering() = default;
 Result<std::unique_ptr<Gathering>> Gathering::begin(boost::asio::io_context& loop,
                                                     Assignment assignment, Listener listener) {
   if (assignment.begun.payload_type != statement::access_type) {
-    return fail(Code::malformed, "the envelope holds no access statement");
+    return fail(
+        Code::malformed,
+        "the DSSE envelope to be signed does not have the payload type of an access statement");
   }
   QUORATE_TRY(Bytes payload, without_req(assignment.begun.payload));
   return std::unique_ptr<Gathering>(new Gathering(std::make_unique<Work>(
@@ -484,7 +486,7 @@ void RootRequest::on_caught_up() {
   catching_up_.reset();
   if (record.members.find(*source_.node) == nullptr) {
     refuse({source_.root, Kind::refused, std::string(name(Code::not_a_member)),
-            "this node is not a member of the root " + record.root + " any more"});
+            "the node is not a member of the root " + record.root + " any more"});
     return;
   }
   signing::Names names;

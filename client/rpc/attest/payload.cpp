@@ -75,7 +75,8 @@ Result<Bytes> compose(const Params& params, const AgreedConstraints& constraints
   if (params.nonce) payload["nonce"] = *params.nonce;
   QUORATE_TRY(Bytes bytes, canonical_of(payload));
   if (bytes.size() > statement::payload_limit) {
-    return fail(Code::too_large, "the access statement is longer than 16 KiB");
+    return fail(Code::too_large,
+                "the access statement is longer than 16 KiB; request fewer or shorter resources");
   }
   QUORATE_CHECK(statement::parse_access(bytes));
   return bytes;
@@ -88,7 +89,8 @@ Result<Bytes> without_req(ByteView signed_payload) {
   QUORATE_CHECK(statement::parse_access(bytes));
   if (!std::ranges::equal(statement::with_req(bytes), signed_payload)) {
     return fail(Code::malformed,
-                "malformed access statement: `req` is not the hash of the rest of the statement");
+                "malformed access statement: `req` is not the hash of the rest of the statement, "
+                "so it was changed or damaged");
   }
   return bytes;
 }
