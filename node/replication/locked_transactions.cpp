@@ -500,7 +500,8 @@ Status Replica::LockedTransactions::complete_transaction() {
     if (has_lost_records && !QUORATE_PLANTED(unproved_connection)) {
       return fail(Code::io,
                   "the ledger was changed without the replicas' lock: the database no longer has "
-                  "the records that this replica has seen");
+                  "the records that this replica has seen. The write was not committed; find out "
+                  "what else writes to the database");
     }
   }
   if (is_row_unwritten_ || pending_.settings) {

@@ -235,7 +235,7 @@ Status compare_tables(Database& file, Database& copy, const RowProgress& progres
     QUORATE_TRY(const bool is_same, has_page(copy, table, last.empty() ? nullptr : &last, page));
     if (!is_same) {
       return fail(Code::io, "the table " + std::string(table.name) +
-                                " of the database is not the same as that of node.db");
+                                " in PostgreSQL is not the same as that of node.db");
     }
     last = page.empty() ? CopiedRow() : page.back();
     return Done{};
@@ -292,7 +292,9 @@ class Mover {
     const std::filesystem::path newest = sql::newest_generation(plan_.file, files_);
     const auto names = files_.names_in(std::filesystem::absolute(newest).parent_path());
     if (std::ranges::count(names, newest.filename().string()) > 0) return Done{};
-    return fail(Code::configuration, "there is no " + plan_.file.string() + " to move");
+    return fail(Code::configuration,
+                "there is no " + plan_.file.string() +
+                    " to move; give the directory of a node that runs on SQLite");
   }
 
   // A proof file is made only after node.db was barred. A move to an empty database must not be a
@@ -420,9 +422,9 @@ class Mover {
     std::vector<std::string> names;
     names.reserve(known.size());
     for (const wire::ReplicaHealth& replica : known) names.push_back(printable(replica.name));
-    return fail(Code::configuration, "the move has given this folder another name than " +
-                                         plan_.first.name + ": add --replica " +
-                                         enumerated(names, " or "));
+    return fail(Code::configuration,
+                "an earlier run of this move named this folder's replica differently, not " +
+                    plan_.first.name + ": add --replica " + enumerated(names, " or "));
   }
 
   Status open_ledger() {

@@ -64,7 +64,8 @@ Result<Slot> decode_slot(ByteView bytes) {
   const ByteView covered = bytes.first(bytes.size() - in.left());
   QUORATE_TRY(const auto checksum, in.array<32>("checksum"));
   if (text_of(magic) != slot_magic || checksum != encoding::sha256({covered})) {
-    return fail(Code::malformed, "the checksum is wrong");
+    return fail(Code::malformed,
+                "a slot of the replica's proof file is unused or damaged: the checksum is wrong");
   }
   return Slot{sequence, body};
 }
@@ -89,7 +90,8 @@ Bytes encode_body(const std::string& origin, const std::string& name, const Proo
 Result<Body> decode_body(ByteView bytes) {
   encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("version"));
-  if (version != slot_version) return fail(Code::malformed, "its version is unknown");
+  if (version != slot_version)
+    return fail(Code::malformed, "the proof file's format version is unknown");
   Body body;
   Proof& proof = body.proof;
   QUORATE_TRY(const ByteView origin, in.blob(ProofFile::slot_bytes, "origin"));
@@ -211,12 +213,14 @@ Status ProofFile::save(const Proof& proof) {
   if (proof.others.size() > max_others) {
     return fail(Code::io, path_.string() + " has no room for " +
                               std::to_string(proof.others.size()) +
-                              " other replicas: the limit is " + std::to_string(max_others));
+                              " other replicas: the limit is " + std::to_string(max_others) +
+                              "; this is a bug, unless the table `replica` was changed by hand");
   }
   const Bytes slot = encode_slot(++sequence_, encode_body(origin_, name_, proof));
   if (slot.size() > slot_bytes)
     return fail(Code::io, path_.string() + " has no room for a proof of this size: the limit is " +
-                              std::to_string(slot_bytes) + " bytes");
+                              std::to_string(slot_bytes) +
+                              " bytes; this is a bug, please report it");
   if (!file_ || !write_in_place(slot)) QUORATE_CHECK(rewrite_file(slot));
   proof_ = proof;
   return Done{};

@@ -126,7 +126,9 @@ Status check_bundle(Rows& rows, const KnownRoots& own, const Statement& statemen
 Status check_form(const Envelope& envelope) {
   if (envelope.type != statement::revocation_type && envelope.type != statement::bundle_type &&
       envelope.type != statement::batch_type) {
-    return fail(Code::unknown_kind, "only revocation lists, batches and bundles are published");
+    return fail(Code::unknown_kind,
+                "the client uploaded an unknown type of document: only revocation lists, batches "
+                "and bundles are published");
   }
   const bool has_long_signature =
       std::any_of(envelope.signatures.begin(), envelope.signatures.end(),
@@ -224,7 +226,8 @@ class BundleTaker {
     if (trusted) {
       if (*trusted == statement::bundle_hash(envelope.payload)) return Done{};
       return fail(Code::field_not_allowed,
-                  "this is not the bundle that the operator trusts by its hash; first publish the "
+                  "the uploaded trust bundle is not the bundle that the operator trusts by its "
+                  "hash; first publish the "
                   "one named with `quorate-node bundle trust`");
     }
     if (bundle.version != 1) {
@@ -350,7 +353,8 @@ Status TrustStore::trust_bundle(const Hash& sha256) {
     QUORATE_TRY(const std::optional<BundleRow> first, rows.bundle(versions.front()));
     if (first && first->hash != sha256) {
       return fail(Code::field_not_allowed,
-                  "this node's chain starts with another bundle already, so a different first "
+                  "this node's chain of trust bundles starts with another bundle already, so a "
+                  "different first "
                   "trust bundle can't be set");
     }
   }
@@ -362,7 +366,10 @@ Result<std::optional<Hash>> TrustStore::first_bundle() {
   QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
   if (versions.empty()) return rows.trusted_bundle();
   QUORATE_TRY(const std::optional<BundleRow> first, rows.bundle(versions.front()));
-  if (!first) return fail(Code::io, "a bundle vanished from the node's database while it was read");
+  if (!first)
+    return fail(Code::io,
+                "a trust bundle is listed in the node's database but can't be read: the database "
+                "is damaged, or another process changed it");
   return std::optional(first->hash);
 }
 

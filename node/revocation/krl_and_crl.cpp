@@ -35,13 +35,14 @@ Status check_is_only_newest(const std::vector<IndexedList>& stored,
             ": if it does not trust that root, its operator must run `quorate-node list trust`");
   const std::string number = std::to_string(stored.front().contents.number);
   if (stored.size() > 1)
-    return fail(Code::field_not_allowed, "this node holds two lists of number " + number +
-                                             ": `quorate revoke --renew` merges them");
+    return fail(Code::field_not_allowed, "this node holds several revocation lists of number " +
+                                             number + ": `quorate revoke --renew` merges them");
   if (stored.front().contents.number != requested.number ||
       stored.front().document != requested.list_document)
     return fail(Code::field_not_allowed,
                 "this node's newest list is " + number +
-                    ", but the CRL request is based on a different revocation list");
+                    ", but the CRL request is based on a different revocation list; either the "
+                    "client or this node lacks the latest one");
   return Done{};
 }
 
@@ -62,7 +63,7 @@ Status check_lacks_nothing(const statement::Entries& listed, std::uint64_t issue
     if (const auto batch = batch_in(*entry)) return statement::missing_batch(batch->hash);
     const auto revoked = certificate_in(*entry);
     return fail(Code::field_not_allowed,
-                "the list lacks " +
+                "the revocation list to build from lacks " +
                     (revoked ? "certificate " + to_hex(revoked->serial)
                              : std::string(name(entry->type)) + " " + entry->value) +
                     ", which is on a list of root " + to_hex(root_id) +
@@ -124,7 +125,8 @@ Result<Recipe> TrustStore::krl_recipe(const Statement& statement) {
             ? "number: this node holds no revocation list of this root to build the KRL from"
             : "number: this node's newest list is " +
                   std::to_string(stored.front().contents.number) +
-                  ", but the KRL request is based on a different revocation list");
+                  ", but the KRL request is based on a different revocation list; either the "
+                  "client or this node lacks the latest one");
   }
   statement::RootKeys keys;
   QUORATE_TRY(const std::vector<statement::TrustRoot> named, bundle_roots());

@@ -59,7 +59,9 @@ Result<ListIndex> ListIndex::read(Rows& rows) {
   for (const Hash& hash : hashes) {
     QUORATE_TRY(const std::optional<Bytes> bytes, rows.batch(hash));
     auto batch = statement::decode_batch(bytes.value_or(Bytes()));
-    if (!batch) return fail(Code::io, "a stored batch is damaged in the node's database");
+    if (!batch)
+      return fail(Code::io,
+                  "a stored batch of revoked certificates is damaged in the node's database");
     index.batches_[hash] = std::make_shared<const statement::Batch>(*std::move(batch));
   }
   QUORATE_TRY(const std::vector<RootId> root_ids, rows.list_roots());

@@ -273,7 +273,8 @@ Result<Taken> TrustStore::take_list(const Envelope& envelope, const HandedBatche
     return fail(Code::list_full,
                 "this node accepts no more revocation lists of this root up to number " +
                     std::to_string(freed) +
-                    ": its operator dropped them with `quorate-node list free`");
+                    ": its operator dropped them with `quorate-node list free`; only a list with a "
+                    "higher number is accepted");
   }
   // What a hand-over brings is in force at the giver, and must not be lost.
   if (handed == nullptr) QUORATE_CHECK(check_capacity_for(stored, list));
@@ -325,7 +326,8 @@ Result<Taken> TrustStore::take_list(const Envelope& envelope, const HandedBatche
 Result<Taken> TrustStore::take_batch(const Envelope& envelope, const ByteArray<32>& client) {
   if (!envelope.signatures.empty())
     return fail(Code::malformed,
-                "a published batch of revoked certificates must not have separate signatures");
+                "the client uploaded a batch of revoked certificates with signatures, but only the "
+                "list that names it is signed; this is a bug in the client");
   QUORATE_CHECK(statement::decode_batch(envelope.payload));
   QUORATE_CHECK(summary());
   const Hash hash = statement::batch_hash(envelope.payload);

@@ -340,7 +340,9 @@ Status TrustStore::check_revoked(const Statement& statement,
 Result<TrustStore::StoredDocument> TrustStore::find_document(const Wanted& wanted) {
   if (wanted.type == statement::bundle_type) {
     if (!wanted.root.empty())
-      return fail(Code::malformed, "a request for a bundle must not name a root");
+      return fail(Code::malformed,
+                  "the client's download request for a trust bundle must not name a root; this is "
+                  "a bug in the client");
     return stored_bundles(Rows(*database_), wanted);
   }
   const bool is_batch = wanted.type == statement::batch_type;
@@ -351,8 +353,8 @@ Result<TrustStore::StoredDocument> TrustStore::find_document(const Wanted& wante
   Hash id{};
   if (wanted.root.size() != id.size() || wanted.number > (is_batch ? 0 : 1)) {
     return fail(Code::malformed,
-                "request a list by its root's 32-byte id and number 0 or 1, or a batch by its hash "
-                "and number 0");
+                "the client's download request is malformed: a list needs its root's 32-byte id "
+                "and number 0 or 1, a batch its hash and number 0");
   }
   std::copy(wanted.root.begin(), wanted.root.end(), id.begin());
   QUORATE_CHECK(summary());

@@ -66,7 +66,10 @@ Result<TrustRoots> named_roots(Rows& rows) {
   QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
   for (const std::uint64_t version : versions) {
     QUORATE_TRY(const std::optional<BundleRow> row, rows.bundle(version));
-    if (!row) return fail(Code::io, "a bundle vanished from the node's database while it was read");
+    if (!row)
+      return fail(Code::io,
+                  "a trust bundle is listed in the node's database but can't be read: the database "
+                  "is damaged, or another process changed it");
     QUORATE_TRY(const BundleContents bundle, read(*row));
     for (const TrustRoot& root : bundle.roots) {
       if (const auto root_id = root.root_id()) out.emplace(*root_id, *root.key);
@@ -81,7 +84,10 @@ Status check_chain(Rows& rows) {
   QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
   for (const std::uint64_t version : versions) {
     QUORATE_TRY(std::optional<BundleRow> row, rows.bundle(version));
-    if (!row) return fail(Code::io, "a bundle vanished from the node's database while it was read");
+    if (!row)
+      return fail(Code::io,
+                  "a trust bundle is listed in the node's database but can't be read: the database "
+                  "is damaged, or another process changed it");
     QUORATE_TRY(BundleContents bundle, read(*row));
     if (before) {
       QUORATE_CHECK(check_next(bundle, *row, *before, *before_row));

@@ -11,8 +11,10 @@ using recording::NodeEntry;
 Result<Recorder> Recorder::create(const std::filesystem::path& file, std::uint64_t limit_bytes) {
   QUORATE_TRY(recording::Writer writer,
               recording::Writer::create(file, recording::Core::node, limit_bytes));
-  spdlog::warn("recording this node's inputs to {}: requests, tokens, people's names",
-               file.string());
+  spdlog::warn(
+      "recording this node's inputs to {}: requests, tokens, people's names; keep that file "
+      "private",
+      file.string());
   return Recorder(std::move(writer));
 }
 

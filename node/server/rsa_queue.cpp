@@ -116,7 +116,10 @@ void pay_partials(const std::vector<PendingPartial>& owed) {
   for (const PendingPartial& partial : owed) together.push_back(&partial.work);
   const std::vector<Answer> answers = compute_partials(together);
   if (const auto* refused = std::get_if<Refused>(&answers.front()))
-    spdlog::warn("approved, but not signed: {}", refused->refusal.error.message);
+    spdlog::warn(
+        "a request was approved, but not signed, since this node can't compute its partial RSA "
+        "signature: {}",
+        refused->refusal.error.message);
   for (std::size_t i = 0; i < owed.size(); ++i) owed[i].reply(encode(answers[i]));
 }
 

@@ -375,7 +375,10 @@ Status RunningNode::stop_core() {
   Status stopped = core_->stop(read_clocks());
   log_alarms();
   if (!stopped && replica_) {  // to the others it is as if the machine had gone
-    spdlog::warn("the stop may not be recorded: {}", stopped.error().message);
+    spdlog::warn(
+        "this replica stops anyway, but the stop may not be recorded in the database; to the other "
+        "replicas it then looks like a crash: {}",
+        stopped.error().message);
     stopped = Done{};
   }
   if (stopped) spdlog::info("stopped");

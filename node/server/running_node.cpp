@@ -455,11 +455,14 @@ void RunningNode::admit(Admission admission) {
 void RunningNode::publish(const Loaded& loaded) const {
   if (loaded.card) {
     if (const Status written = keep_card_file(options_.directory / "card", *loaded.card); !written)
-      spdlog::warn("can't update the node's card: {}", written.error().message);
+      spdlog::warn("can't update the node's card file; the node keeps running: {}",
+                   written.error().message);
   }
   if (const Status written = setup::write_reload_report(options_.directory, loaded.report);
       !written) {
-    spdlog::warn("can't write the report of this load: {}", written.error().message);
+    spdlog::warn(
+        "can't write the report that `quorate-node reload` reads; the node keeps running: {}",
+        written.error().message);
   }
 }
 

@@ -91,7 +91,8 @@ void Server::on_accept(ErrorCode failed, Tcp::socket socket) {
 
 Status Server::check(const ed25519::Point& key) const {
   if (admit_guests_ == AdmitGuests::yes || allowed_(key)) return Done{};
-  return fail(Code::not_pinned, "no client with the key " + to_hex(key.bytes()));
+  return fail(Code::not_pinned,
+              "this node has admitted no client with the key " + to_hex(key.bytes()));
 }
 
 void Server::on_handshake(const std::shared_ptr<io::TlsStream>& stream,
@@ -143,11 +144,13 @@ Status Server::assign_slot(const std::shared_ptr<Connection>& connection) {
   const auto counted = per_client_.find(client);
   if (counted != per_client_.end() && counted->second >= limits.connections_per_client) {
     return fail(Code::busy,
-                "this client has reached its connection limit: " + std::to_string(counted->second));
+                "this client has reached its connection limit: " + std::to_string(counted->second) +
+                    " (limits.connections_of_a_client in node.toml)");
   }
   if (connections_.size() >= limits.connections) {
     return fail(Code::busy, "this node has reached its connection limit: " +
-                                std::to_string(connections_.size()));
+                                std::to_string(connections_.size()) +
+                                " (limits.connections in node.toml)");
   }
   ++per_client_[client];
   connections_.insert(connection);

@@ -16,8 +16,9 @@ Status begin_test_modes(const RunOptions& options, const std::string& host) {
   const auto check_address = [&](const std::string& subject) -> Status {
     QUORATE_TRY(const net::Endpoint endpoint, net::resolve(host, 0));
     if (endpoint.address.address().is_loopback()) return Done{};
-    return fail(Code::configuration,
-                subject + " listens on a loopback address only, not on " + host);
+    return fail(Code::configuration, subject + " listens on a loopback address only, not on " +
+                                         host +
+                                         "; set `listen` in node.toml to one, such as 127.0.0.1");
   };
 #if QUORATE_PLANT
   if (options.planted != plant::Bug::none) {
@@ -44,7 +45,8 @@ void start_rudeness(server::RudeService& rude, server::Server& listening, std::u
       seed);
   rude.watch([&rude, &listening](server::RudeService::Presence presence) {
     if (presence == server::RudeService::Presence::away) {
-      spdlog::warn("rude: away; so far {}", rude.summary());
+      spdlog::warn("rude: away (--rude takes this node offline on purpose); so far {}",
+                   rude.summary());
       listening.stay_away();
     } else {
       spdlog::warn("rude: back");

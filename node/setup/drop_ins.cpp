@@ -62,7 +62,9 @@ Result<std::string> certificates_in(std::string_view pem, const std::string& fil
 
 Result<std::string> successor_path(const std::string& root) {
   if (!encoding::is_name(root))
-    return fail(Code::usage, "`" + printable(root) + "` is not the name of a root");
+    return fail(Code::usage, "`" + printable(root) +
+                                 "` is not the name of a root: a name has up to 63 lower-case "
+                                 "letters, digits and hyphens");
   return "policy.d/replace-" + root + ".toml";
 }
 
@@ -75,7 +77,8 @@ Result<std::string> with_top_key(std::string_view text, const std::string& file,
   const std::optional<Extent> extent = extent_of(text, top, is_there ? key : neighbour);
   if (!extent) {
     return fail(Code::configuration,
-                file + ": can't tell where `" + std::string(key) + "` belongs; edit it by hand");
+                file + ": can't tell where `" + std::string(key) +
+                    "` belongs in this file's layout; set or remove that top-level key by hand");
   }
   const std::string line_end = text.find("\r\n") == std::string_view::npos ? "\n" : "\r\n";
   std::string changed(text.substr(0, is_there ? extent->begin : extent->end));

@@ -362,7 +362,9 @@ Result<Texts> read_policy_texts(const fs::path& directory, const Changes& trial,
 Status write(const fs::path& directory, const Changes& changes) {
   for (const auto& [path, text] : changes) {
     if (!stays_inside(path) || path.find('\0') != std::string::npos)
-      return fail(Code::io, "`" + printable(path) + "` is not a file in " + directory.string());
+      return fail(Code::io,
+                  "`" + printable(path) + "` is not a file in " + directory.string() +
+                      ": the path leads outside it or is invalid, so nothing was written");
   }
   std::set<fs::path> touched;
   for (const auto& [path, text] : changes) {
@@ -403,7 +405,11 @@ std::string format(const ReloadReport& report) {
 
 Result<ReloadReport> parse_reload_report(std::string_view text) {
   const json in = json_or_null(text);
-  const auto malformed = [] { return fail(Code::malformed, "not a node's report of a reload"); };
+  const auto malformed = [] {
+    return fail(Code::malformed,
+                "not a node's report of a reload: the file is damaged or from another release; the "
+                "node rewrites it when it starts or reloads");
+  };
   if (!in.is_object()) return malformed();
   const auto field = [&](const char* key) { return in.value(key, json()); };
   for (const char* key : {"pid", "start_ticks", "count", "at_ms"}) {

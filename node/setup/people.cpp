@@ -183,9 +183,10 @@ Status check_nothing_moves(const setup::Folder& now, const std::vector<wire::Per
       if (card.name == other.name) continue;
       if (std::ranges::any_of(card.keys, is_held) ||
           std::ranges::count(holder->clients, card.identity, &PersonFile::Client::identity) > 0) {
-        return fail(Code::usage, "the card of " + card.name + " has a key or client of " +
-                                     other.name + ". Use two commands, and take it from " +
-                                     other.name + " first");
+        return fail(Code::usage,
+                    "the card of " + card.name + " has a key or client of " + other.name +
+                        ". Admit the two cards in separate commands, and take it from " +
+                        other.name + " first");
       }
     }
   }

@@ -142,7 +142,8 @@ std::string person_path(std::string_view name) { return "people.d/" + std::strin
 
 Result<PersonFile> parse_person(std::string_view text, const std::string& file) {
   if (text.size() > person_file_limit) {
-    return fail(Code::configuration, file + ": a person's file has at most " +
+    return fail(Code::configuration, file +
+                                         ": the file is too large: a person's file has at most " +
                                          std::to_string(person_file_limit / 1024) + " KiB");
   }
   QUORATE_TRY(Section top, Section::parse(text, file));

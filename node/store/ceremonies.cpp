@@ -138,7 +138,10 @@ Result<Ceremonies::Open> Ceremonies::count_open(const std::string& root) {
                                                "SELECT count(CASE WHEN root = ?1 THEN 1 END), "
                                                "count(*) FROM ceremony WHERE state IN (1, 2)",
                                                root));
-  if (!open) return fail(Code::io, "the node's database gave no count of its open ceremonies");
+  if (!open)
+    return fail(Code::io,
+                "the node's database gave no count of its open ceremonies; this is a bug, please "
+                "report it");
   return *open;
 }
 

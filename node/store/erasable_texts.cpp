@@ -24,7 +24,7 @@ ledger::PackedTexts stored_form(std::span<const AnyText> texts) {
 }
 
 Unexpected<Error> damaged_texts() {
-  return fail(Code::io, "the stored texts of a ledger record are damaged");
+  return fail(Code::io, "the stored texts of a ledger record are damaged in the node's database");
 }
 
 Result<std::optional<Bytes>> statement_among(ByteView stored) {

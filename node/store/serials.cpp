@@ -101,7 +101,9 @@ Status scan(sql::Query& query, std::uint32_t first, Take on_entries) {
     ByteView rest = pack.first(pack.size() - std::min(pack.size(), entry_size));
     if (entries.empty() &&
         !std::ranges::equal(pack.subspan(rest.size()), checksum_entry(root_id, rest)))
-      return fail(Code::io, "it is damaged, or was written by an earlier release");
+      return fail(
+          Code::io,
+          "the cache had a wrong checksum: it is damaged, or was written by an earlier release");
     for (; rest.size() >= entry_size; rest = rest.subspan(entry_size)) {
       std::array<std::uint32_t, 3> words{};
       std::memcpy(words.data(), rest.data(), sizeof words);

@@ -309,7 +309,7 @@ Status Store::create_tables() {
   }
   if (version != 0) {
     return fail(Code::io, "the database was written by another release (layout " +
-                              std::to_string(version) + ")");
+                              std::to_string(version) + "); run the release that wrote it");
   }
   QUORATE_CHECK(add_first_tables());
   return transaction.commit();
@@ -374,8 +374,9 @@ Result<std::optional<Bytes>> Store::moved_to(const std::filesystem::path& file, 
     QUORATE_TRY(std::optional<Bytes> copy_id, store.fact(moved_fact));
     if (copy_id) return copy_id;
   }
-  return fail(Code::io,
-              file.string() + ": its node has moved, but it does not say to which database");
+  return fail(
+      Code::io,
+      file.string() + " is damaged: its node has moved, but it does not say to which database");
 }
 
 Status Store::bar_older_releases() {
@@ -404,8 +405,9 @@ Status Store::check_tables(std::string_view sql) {
   for (const std::string& statement : statements(sql)) {
     QUORATE_TRY(const bool is_there, query.bind(1, statement).step());
     if (!is_there) {
-      return fail(Code::io, "a table of the database was changed; expected " +
-                                statement.substr(0, statement.find('(')));
+      return fail(Code::io,
+                  "a table of the database was changed or dropped outside Quorate; expected " +
+                      statement.substr(0, statement.find('(')));
     }
     query.reset();
   }

@@ -172,7 +172,8 @@ Status Verdicts::spend(std::uint64_t created_s, const ByteArray<32>& hiding) {
                          hiding);
   }
   return fail(Code::nonce_spent,
-              "this commitment was spent before: was this machine resumed from a snapshot?");
+              "this commitment was spent before, and the node never signs twice with one nonce: "
+              "was this machine resumed from a snapshot?");
 }
 
 // Remembers the highest pruned leaf, so that `highest_leaf()` still accounts for it.

@@ -76,7 +76,9 @@ void Driver::unlock() {
 // Outside of one the settings are checked as well: the server may have been reloaded since lock().
 Status Driver::check_lock() {
   if (!lock_)
-    return fail(Code::io, "this process does not hold the lock on the node's PostgreSQL database");
+    return fail(Code::io,
+                "this process does not hold the lock on the node's PostgreSQL database; this is a "
+                "bug, please report it");
   if (!is_connected()) return check_usable();
   const auto check = [&]() -> Status {
     if (!is_in_transaction()) return check_session(*connection_, settings_.silence_ms);
@@ -192,14 +194,17 @@ Status Driver::begin_transaction() {
 
 Status Driver::commit_transaction() {
   if (!is_in_transaction())
-    return fail(Code::io, "can't commit to PostgreSQL: no transaction is open");
+    return fail(
+        Code::io,
+        "can't commit to PostgreSQL: no transaction is open; this is a bug, please report it");
   const auto commit = [&]() -> Status {
     QUORATE_CHECK(check_usable());
     pending_.add_last(Command("COMMIT"));
     QUORATE_TRY(const Rows answer, round_trip());
     if (answer.tag() != "COMMIT")
       return fail(Code::io,
-                  "can't commit to the node's database: PostgreSQL rolled the transaction back");
+                  "can't commit to the node's database: PostgreSQL rolled the transaction back, "
+                  "since an earlier statement in it had failed");
     return check_no_warning();
   };
   Status committed = commit();

@@ -54,7 +54,11 @@ class RealFile final : public File {
           ::pread(descriptor_, out.data(), out.size(), static_cast<off_t>(offset));
       if (bytes_read < 0 && errno == EINTR) continue;
       if (bytes_read < 0) return failed_on(path_);
-      if (bytes_read == 0) return fail(Code::io, path_.string() + ": unexpected end of file");
+      if (bytes_read == 0)
+        return fail(
+            Code::io,
+            path_.string() +
+                ": unexpected end of file; it is damaged, or was truncated while it was read");
       offset += static_cast<std::uint64_t>(bytes_read);
       out = out.subspan(static_cast<std::size_t>(bytes_read));
     }
@@ -98,8 +102,10 @@ class RealFiles final : public Files {
   Status create_private(const fs::path& file) override {
     const int descriptor = ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     if (descriptor < 0) {
-      return fail(Code::io,
-                  "can't open " + file.string() + ": is its directory there and writable?");
+      return fail(
+          Code::io,
+          "can't open " + file.string() +
+              ": is its directory there and writable? If the file exists, it must be writable too");
     }
     (void)::close(descriptor);
     return Done{};

@@ -271,7 +271,7 @@ Status Sqlite::settle(const char* pragma, std::string_view expected) {
   QUORATE_TRY(Query answer, query(pragma));
   QUORATE_TRY(const bool has_row, answer.step());
   if (!has_row || answer.text(0) != expected) {
-    return fail(Code::io, std::string(pragma) + " was answered with " +
+    return fail(Code::io, std::string(pragma) + " was answered by SQLite with " +
                               (has_row ? answer.text(0) : "nothing") +
                               "; is another process using this database?");
   }

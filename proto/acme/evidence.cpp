@@ -20,7 +20,8 @@ Result<NodeValidation> read_node_validation(encoding::Reader& in, const OrderPar
   for (const x509::Name& ordered_name : params.names) {
     QUORATE_TRY(ValidationResult result, read_validation_result(in));
     if (!has(methods_for(ordered_name), result.seen.method)) {
-      return fail(Code::malformed, std::string(name(result.seen.method)) + " can't prove `" +
+      return fail(Code::malformed, "a node's validation result has the wrong challenge type: " +
+                                       std::string(name(result.seen.method)) + " can't prove `" +
                                        x509::text(ordered_name) + "`");
     }
     out.results.push_back(std::move(result));
@@ -40,12 +41,15 @@ Result<Evidence> read_evidence(ByteView bytes) {
   out.jws = text_of(jws);
   QUORATE_TRY(const std::uint16_t count, in.count(stamps_limit, "the validating nodes"));
   if (count * out.order.terms.names.size() > results_limit)
-    return fail(Code::too_large, "it has more than 400 validation results");
+    return fail(Code::too_large,
+                "it has more than 400 validation results (names times validating nodes); order "
+                "fewer names");
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(NodeValidation validation, read_node_validation(in, out.order.terms));
     if (i > 0 && validation.node <= out.validations.back().node && !QUORATE_PLANTED(witness_twice))
       return fail(Code::malformed,
-                  "the validating nodes must be sorted by key, without duplicates");
+                  "the validating nodes must be sorted by key, without duplicates; this is a bug "
+                  "in the ACME server that sent it");
     out.validations.push_back(std::move(validation));
   }
   QUORATE_CHECK(in.finish("the evidence"));
@@ -111,7 +115,8 @@ Result<Evidence> evidence_in(const statement::Request& request) {
                        plain_kind(statement::Kind{request.statement[1]}) == statement::Kind::x509;
   if (!is_leaf || request.evidence.size() != 1 || !has_acme(request)) {
     return fail(Code::evidence_malformed,
-                "ACME evidence must be the only evidence, and is only valid for an X.509 leaf");
+                "ACME evidence must be the only evidence, and is only valid for an X.509 leaf; "
+                "this is a bug in the sender of the request");
   }
   return decode_evidence(request.evidence.front().data);
 }
@@ -187,7 +192,8 @@ Result<ValidationResult> verify_validation_result(const encoding::Signed& answer
   if (answer.body != result_body(id, index, out.seen) ||
       !is_validation_result(node, id, index, out))
     return fail(Code::signature_invalid,
-                "the node did not sign this validation result for this name");
+                "a node answered with a validation result that it did not sign for this order and "
+                "name; that node is faulty");
   return out;
 }
 

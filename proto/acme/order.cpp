@@ -84,15 +84,17 @@ Result<Order> decode_order(ByteView bytes) {
   QUORATE_TRY(out.terms, decode_terms(terms));
   QUORATE_TRY(const std::uint16_t count, in.count(stamps_limit, "the stamps"));
   if (count == 0)
-    return fail(Code::malformed, "malformed ACME order: it needs at least one node's stamp");
+    return fail(
+        Code::malformed,
+        "malformed ACME order: it needs at least one node's stamp, but the ACME server sent none");
   for (std::uint16_t i = 0; i < count; ++i) {
     Stamp stamp{};
     QUORATE_TRY(stamp.node, in.array<32>("a stamp's node"));
     QUORATE_TRY(stamp.signature, in.array<64>("a stamp"));
     if (i > 0 && stamp.node <= out.stamps.back().node)
-      return fail(
-          Code::malformed,
-          "malformed ACME order: the stamps must be sorted by node key, without duplicates");
+      return fail(Code::malformed,
+                  "malformed ACME order: the stamps must be sorted by node key, without "
+                  "duplicates; this is a bug in the ACME server");
     out.stamps.push_back(stamp);
   }
   QUORATE_CHECK(in.finish("the order"));
@@ -161,23 +163,30 @@ Status check_names(const std::vector<Name>& names) {
   if (size > names_size_limit)
     return fail(Code::too_large, "the names of an order may have at most 12,000 bytes together");
   if (!std::is_sorted(names.begin(), names.end(), sorts_before))
-    return fail(Code::malformed, "malformed ACME order: its names must be sorted by tag and bytes");
+    return fail(Code::malformed,
+                "malformed ACME order: its names must be sorted by tag and bytes; this is a bug in "
+                "the ACME server");
   return Done{};
 }
 
 Status check_form(const OrderParams& params) {
   if (!encoding::is_name(params.root) || !encoding::is_name(params.profile))
-    return fail(Code::malformed, "malformed ACME order: it must name a root and a profile");
+    return fail(Code::malformed,
+                "malformed ACME order: it must name a root and a profile, but the ACME server sent "
+                "an empty or invalid name");
   if (params.opened < backdating_s || params.opened > statement::last_second ||
       params.valid_before > statement::last_second)
-    return fail(Code::malformed, "the times of an order must lie within the years 1970 to 9999");
+    return fail(Code::malformed,
+                "the times of an order must lie within the years 1970 to 9999; the ACME server set "
+                "one outside them");
   if (params.valid_before < params.opened + shortest_validity_s)
     return fail(Code::malformed,
-                "the certificate of an order must be valid for at least 600 seconds");
+                "the certificate of an order must be valid for at least 600 seconds; the ACME "
+                "server set an earlier end");
   if (params.usages != x509::Usages::server && params.usages != x509::Usages::both)
-    return fail(
-        Code::malformed,
-        "an ACME order's extended key usage must be serverAuth, or serverAuth and clientAuth");
+    return fail(Code::malformed,
+                "the ACME server sent an order whose extended key usage is neither serverAuth, nor "
+                "serverAuth and clientAuth; this is a bug in that server");
   return check_names(params.names);
 }
 
@@ -296,7 +305,7 @@ Result<AccountKey> AccountKey::parse(std::string_view jwk) {
   if (!key) return fail(Code::key_not_allowed, key.error().message);
   if (!*key) {
     return fail(Code::key_not_allowed,
-                "the key is not an RSA, P-256, P-384, P-521 or Ed25519 signing key");
+                "the JWK's key is not an RSA, P-256, P-384, P-521 or Ed25519 signing key");
   }
   auto in_statements = ssh::PublicKey::parse((*key)->ssh_blob());
   if (!in_statements) return fail(Code::key_not_allowed, in_statements.error().message);
@@ -335,7 +344,9 @@ Result<AccountKey> AccountKey::decode(std::string_view jwk) {
                 "the account key's JWK is longer than " + std::to_string(jwk_limit) + " bytes");
   QUORATE_TRY(AccountKey key, parse(jwk));
   if (key.jwk() != jwk)
-    return fail(Code::malformed, "the JWK is not in the canonical form of RFC 7638");
+    return fail(Code::malformed,
+                "the JWK is not in the canonical form of RFC 7638, in which the ACME server must "
+                "store and forward account keys");
   return key;
 }
 

@@ -62,7 +62,8 @@ Result<Endpoint> read_endpoint(encoding::Reader& in) {
   QUORATE_TRY(const std::uint16_t port, in.u16("a port"));
   if ((address.size() != 4 && address.size() != 16) || port == 0)
     return fail(Code::malformed,
-                "a server's IP address must have 4 or 16 bytes, and its port must not be 0");
+                "in the request to the prober, a server's IP address must have 4 or 16 bytes, and "
+                "its port must not be 0");
   return Endpoint{Bytes(address.begin(), address.end()), port};
 }
 
@@ -95,8 +96,10 @@ Result<Query> read_query(encoding::Reader& in) {
   query.type = RecordType{type};
   if (query.type != RecordType::a && query.type != RecordType::aaaa &&
       query.type != RecordType::txt && query.type != RecordType::caa)
-    return fail(Code::malformed, "the DNS query's record type must be A, AAAA, TXT or CAA, not " +
-                                     std::to_string(type));
+    return fail(Code::malformed,
+                "the node asked the prober for a DNS query whose record type must be A, AAAA, TXT "
+                "or CAA, not " +
+                    std::to_string(type));
   DnsSettings& dns = query.dns;
   QUORATE_TRY(dns.resolvers, read_each(in, servers_limit, "the resolvers", read_endpoint));
   QUORATE_TRY(dns.zones, read_each(in, zones_limit, "the zones", read_zone));

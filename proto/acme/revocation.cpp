@@ -139,24 +139,29 @@ Result<Revocation> read_revocation(std::string_view payload) {
 Result<Revocation> check_revocation(const RevocationRequest& request, const std::string& root,
                                     const x509::Issuer& issuer, std::uint64_t now_s) {
   if (!request.profile.empty() && !encoding::is_name(request.profile))
-    return fail(Code::malformed, "the profile of the revocation request is not a valid name");
+    return fail(Code::malformed,
+                "the ACME server sent a revocation request whose profile is not a valid name");
   const Result<AccountKey> key = AccountKey::decode(request.jwk);
   if (!key) return fail(Code::malformed, key.error().message);
   QUORATE_TRY(const jose::Jws jws, key->open(request.jws));
   if (!jws.url || !jws.url->ends_with("/revoke"))
-    return fail(Code::malformed, "the JWS's `url` does not end in /revoke");
+    return fail(
+        Code::malformed,
+        "the JWS's `url` does not end in /revoke, so it was not signed as a revocation request");
   QUORATE_TRY(Revocation revocation, read_revocation(jws.payload));
 
   const x509::Certificate& certificate = revocation.certificate;
   const std::optional<statement::RootId> root_id = statement::root_id_of(issuer.key);
   if (!root_id || !was_issued_by(revocation, issuer))
-    return fail(Code::unknown_root, "the root " + root + " did not sign this certificate");
+    return fail(Code::unknown_root,
+                "the root " + root + " did not sign the certificate to be revoked");
   const Result<x509::DeclaredFields> fields = x509::read_fields(revocation.der);
   if (!fields || !is_for_tls(*fields) || certificate.key == issuer.key)
     return fail(Code::requester_not_allowed,
-                "the certificate is not a server or client certificate");
+                "the certificate to be revoked is not a server or client certificate, so ACME "
+                "can't revoke it; use `quorate revoke`");
   if (now_s >= certificate.validity.valid_before)
-    return fail(Code::expired, "the certificate has expired");
+    return fail(Code::expired, "the certificate has expired, so there is no need to revoke it");
 
   if (certificate.key == key->ssh_key() || QUORATE_PLANTED(revoker_unchecked)) return revocation;
   OrderParams params;
@@ -170,7 +175,8 @@ Result<Revocation> check_revocation(const RevocationRequest& request, const std:
   params.account = orderer.account();
   if (was_ordered_under(std::move(params), certificate, *fields)) return revocation;
   return fail(Code::requester_not_allowed,
-              "only the certificate's own key, or the account key that ordered it, can revoke it");
+              "only the certificate's own key, or the account key that ordered it, can revoke it "
+              "over ACME; without those, use `quorate revoke`");
 }
 
 }  // namespace quorate::acme

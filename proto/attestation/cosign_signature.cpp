@@ -53,7 +53,9 @@ bool looks_like_cosign_signature(std::string_view text) {
 Result<CosignSignature> read_cosign_signature(std::string_view text) {
   // Other tools find their armour anywhere in a file, and would verify that instead.
   if (text.find("-----BEGIN") != std::string_view::npos)
-    return fail(Code::malformed, "it has PEM or other armour inside");
+    return fail(
+        Code::malformed,
+        "it has PEM or other armour inside (-----BEGIN), which other tools would verify instead");
   const bool is_from_skopeo = text.starts_with(skopeo_prefix);
   text = is_from_skopeo ? text.substr(skopeo_prefix.size()) : text::without_bom(text);
   simdjson::dom::parser parser;
