@@ -37,11 +37,14 @@ Scalar Scalar::reduce(const ByteArray<64>& wide) {
 }
 
 Result<Scalar> Scalar::parse(ByteView canonical) {
-  if (canonical.size() != 32) return fail(Code::malformed, "a scalar must have 32 bytes");
+  if (canonical.size() != 32)
+    return fail(Code::malformed, "an Ed25519 scalar in a signature or proof is not 32 bytes long");
   Scalar scalar;
   std::copy(canonical.begin(), canonical.end(), scalar.bytes_.begin());
   if (!Residue::parse(scalar.bytes_)) {
-    return fail(Code::malformed, "a scalar must be smaller than the group order");
+    return fail(Code::malformed,
+                "an Ed25519 scalar in a signature or proof is malformed: it is not smaller than "
+                "the group order");
   }
   return scalar;
 }
@@ -147,7 +150,8 @@ Result<SecretScalar> SecretScalar::parse(std::span<std::uint8_t, 32> wiped_sourc
   SecretScalar scalar;
   scalar.bytes_ = SecretBytes<32>(wiped_source);
   if (!Residue::parse(scalar.expose())) {
-    return fail(Code::malformed, "a secret scalar must be smaller than the group order");
+    return fail(Code::malformed,
+                "the key share is damaged: its value is not smaller than the Ed25519 group order");
   }
   return scalar;
 }
@@ -169,7 +173,9 @@ SecretScalar operator*(const Scalar& a, const SecretScalar& b) {
 // A point is the number of times that the generator 1 was added. It is encoded as a Scalar is.
 
 Result<Point> Point::parse(ByteView encoded) {
-  if (encoded.size() != 32) return fail(Code::malformed, "a point must have 32 bytes");
+  if (encoded.size() != 32)
+    return fail(Code::malformed,
+                "an encoded Ed25519 point (a public key or commitment) is not 32 bytes long");
   Point point;
   std::copy(encoded.begin(), encoded.end(), point.bytes_.begin());
   if (QUORATE_PLANTED(identity_point) && point.bytes_ == ByteArray<32>{}) return point;
@@ -218,7 +224,9 @@ PublicSum& PublicSum::add_base_product(const Scalar& scalar) {
 
 Result<Point> PublicSum::value_vartime() const {
   if (base_.is_zero()) {
-    return fail(Code::identity_reached, "a sum of points came out as the identity");
+    return fail(Code::identity_reached,
+                "Ed25519 keys or commitments sum to the identity point; only a faulty member or a "
+                "bug can cause this");
   }
   Point point;
   point.bytes_ = base_.bytes();
@@ -330,7 +338,10 @@ bool is_usable(const ReceivePublicKey& key) {
 
 Result<Envelope> seal(const SecretScalar& share, const ReceivePublicKey& receiver,
                       Entropy& entropy) {
-  if (!is_usable(receiver)) return fail(Code::malformed, "a receive key of low order");
+  if (!is_usable(receiver))
+    return fail(
+        Code::malformed,
+        "can't encrypt a share: the receiving member sent an invalid (low-order) X25519 key");
   const ReceiveKey ephemeral = ReceiveKey::generate(entropy);
   const ByteArray<64> mask =
       pad(number_of(ephemeral.secret) * *Residue::parse(receiver), ephemeral.public_key, receiver);
@@ -348,13 +359,16 @@ Result<SecretScalar> open(const Envelope& envelope, const ReceiveKey& key) {
   ReceivePublicKey ephemeral;
   std::copy_n(envelope.begin(), 32, ephemeral.begin());
   const auto number = Residue::parse(ephemeral);
-  if (!number) return fail(Code::envelope_invalid, "the envelope can't be decrypted");
+  if (!number)
+    return fail(Code::envelope_invalid,
+                "the encrypted share that a dealer sent to this node can't be decrypted");
   const ByteArray<64> mask = pad(*number * number_of(key.secret), ephemeral, key.public_key);
   const std::uint8_t* const covered = envelope.data() + 32 + tag_size;
   ByteArray<tag_size> expected;
   tag(expected.data(), mask, covered);
   if (!std::equal(expected.begin(), expected.end(), envelope.begin() + 32)) {
-    return fail(Code::envelope_invalid, "the envelope can't be decrypted");
+    return fail(Code::envelope_invalid,
+                "the encrypted share that a dealer sent to this node can't be decrypted");
   }
   SecretBytes<32> opened;
   for (std::size_t i = 0; i < 32; ++i) {
@@ -362,7 +376,8 @@ Result<SecretScalar> open(const Envelope& envelope, const ReceiveKey& key) {
   }
   Result<SecretScalar> share = SecretScalar::parse(opened.writable());
   if (!share) {
-    return fail(Code::share_invalid, "the dealt share is not smaller than the group order");
+    return fail(Code::share_invalid,
+                "a dealer sent this node an invalid share: it is not smaller than the group order");
   }
   return share;
 }

@@ -148,7 +148,7 @@ TEST(Admit, ANameThatWouldBeASystemAccountTakesTheOperatorsWord) {
 TEST(Admit, OneCommandMovesNoKeyBetweenPeople) {
   const setup::Folder now = with(alpha(), card_of("bob", 4), {});
   const Admission moving{{card_of("alice", 4), card_of("bob", 5)}, {}, {}, SecondCard::replace};
-  EXPECT_TRUE(has(refusal(admit(now, moving)), "two commands"));
+  EXPECT_TRUE(has(refusal(admit(now, moving)), "separate commands"));
 }
 
 }  // namespace

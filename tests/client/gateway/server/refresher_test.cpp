@@ -308,7 +308,7 @@ TEST_F(ListBatches, AreMissedOnlyForTheirOwnRootAndOutlastTheFolder) {
   EXPECT_TRUE(known.lacking.contains(damaged.root_id));
   EXPECT_FALSE(known.lacking.contains(sound.root_id));
   EXPECT_TRUE(known.names(sound.certificate, now));
-  EXPECT_THAT(log_, ::testing::HasSubstr("has another hash"));
+  EXPECT_THAT(log_, ::testing::HasSubstr("does not have the hash in its name"));
 
   folder_.write(damaged.file, damaged.bytes);
   EXPECT_TRUE(after_restart().lacking.empty());
