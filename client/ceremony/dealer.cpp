@@ -40,9 +40,10 @@ class MixedEntropy final : public Entropy {
 Result<Hellos> hear_members(const ToDealer& to_dealer, MixedEntropy& entropy) {
   const std::vector<ceremony::Member>& members = to_dealer.proposal.target.members;
   if (to_dealer.messages.size() != 2 * members.size())
-    return fail(Code::wrong_participants,
-                "the dealer received the wrong number of messages: a hello and an opening of each "
-                "member are needed; its input is damaged, or the ceremony's leader has a bug");
+    return fail(
+        Code::wrong_participants,
+        "the dealer received the wrong number of messages: a hello and an opening of each "
+        "member are needed; its input was damaged or altered, or the ceremony's leader is faulty");
   auto next = to_dealer.messages.begin() + std::ssize(members);
   auto hellos = check_hellos(to_dealer.proposal, {to_dealer.messages.begin(), next});
   if (!hellos) return Unexpected(hellos.error().error);
@@ -64,11 +65,12 @@ Result<encoding::Signed> deal_rsa(const ToDealer& to_dealer, const RsaDealer& de
     return fail(Code::base_differs,
                 "the ceremony's proposal names another dealer for the RSA key, or none");
   if (proposal.makes_key() != (dealer.imported == nullptr)) {
-    return fail(Code::base_differs, proposal.makes_key()
-                                        ? "the proposal is for a new key, and the dealer was given "
-                                          "one to import; start the dealer without --from"
-                                        : "the proposal imports a key, and the dealer was given "
-                                          "none; start the dealer with --from FILE");
+    return fail(Code::base_differs,
+                proposal.makes_key()
+                    ? "the proposal is for a new key, and the dealer was given "
+                      "one to import; if a new key was agreed, start the dealer without --from"
+                    : "the proposal imports a key, and the dealer was given "
+                      "none; if an import was agreed, start the dealer with --from FILE");
   }
   if (dealer.imported != nullptr &&
       (rsa_root_id(dealer.imported->modulus()) != proposal.imported_rsa_id ||

@@ -144,8 +144,8 @@ Status RequestValidator::check_claim(const RequestEvaluation& evaluation,
   if (!entry.attributes.contains(
           changes::key_attribute(*evaluation.requester->requesters.front().key)))
     return fail(Code::requester_not_allowed,
-                "the claim of an invitation must be signed by the key that it registers; this is a "
-                "bug in the client, please report it");
+                "the claim of an invitation must be signed by the key that it registers; the "
+                "client is faulty, or someone is misusing the invitation");
   QUORATE_CHECK(check_not_revoked(entry.name, evaluation.requester->approvers.front().key));
   const RequestEvaluation::Claim& claim = *evaluation.claim;
   QUORATE_TRY(const auto earlier,

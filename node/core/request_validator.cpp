@@ -98,7 +98,8 @@ Status validate_first_signature(RequestEvaluation& evaluation, const Root& root,
   if (!ed25519::verifies(root.record.group_key(), file->blake2b, first))
     return fail(Code::signature_invalid,
                 "`first` in the minisign request is not this root's signature of the file, so the "
-                "trusted comment can't be signed; this is a bug in the client, please report it");
+                "trusted comment can't be signed; the client is faulty, or is trying to get other "
+                "bytes signed");
   append(evaluation.first, first);
   evaluation.request_id = statement::comment_request_id(evaluation.statement_id, first);
   return Done{};

@@ -247,8 +247,9 @@ class FileBackend final : public Backend {
       auto opened = unbox(passphrase_key_, bytes.subspan(4), key_file_aad(key));
       if (opened) return *std::move(opened);
     }
-    return fail(Code::key_missing, "the key file " + key_path(directory_, key).string() +
-                                       " is damaged; restore it from a backup");
+    return fail(Code::key_missing,
+                "the key file " + key_path(directory_, key).string() +
+                    " is damaged; if the node can't work without it, replace the node");
   }
 
   path directory_;
@@ -298,7 +299,8 @@ Result<std::unique_ptr<Backend>> open(const path& directory, ByteView passphrase
   QUORATE_TRY(const bool exists, backend->has_key(header->seal_key));
   if (!exists) {
     return fail(Code::key_missing, "the seal key is not in " + keys_path(directory).string() +
-                                       "; restore that folder from a backup");
+                                       "; check that this is the node's own key folder, and if the "
+                                       "key is lost, replace the node");
   }
   if (!open_canary(*backend, header->seal_key, header->canary)) {
     return fail(Code::pin_refused,

@@ -130,17 +130,20 @@ class GatewayPolicyWriter {
     for (const Site& site : request_.sites) {
       if (text.text.find(mark_of_any_gateway) != std::string_view::npos &&
           text.text.find(in_quotes(resource_of(site))) != std::string_view::npos)
-        return fail(Code::usage, "the " + title + " is for " + site.host_name() +
-                                     " at another gateway; remove that gateway's profile from the "
-                                     "policy first, or leave this site out");
+        return fail(Code::usage,
+                    "the " + title + " is for " + site.host_name() +
+                        " at another gateway; leave this site out, or remove that gateway's "
+                        "profile if its owner confirms that the site has moved");
     }
     for (const std::string& audience : audiences_of(section)) {
       const Result<Site> site = attestation::parse_site(audience);
       if ((audience == name_ || (site && std::ranges::count(request_.sites, *site) > 0)) &&
           !has_audience(audience))
-        return fail(Code::usage, "the " + title + " has the audience " + printable(audience) +
-                                     " already, which may be another gateway's; remove it there, "
-                                     "or give this gateway another name or site");
+        return fail(
+            Code::usage,
+            "the " + title + " has the audience " + printable(audience) +
+                " already, which may be another gateway's; give this gateway another name or site, "
+                "or remove the audience there if its owner confirms that it is unused");
     }
     return Done{};
   }
