@@ -272,7 +272,8 @@ CommandResult<Exit> run_dealer(const DealerArguments& arguments, const Common& /
       "have administrators and operators compare this dealer's key (also in dealer.pub):\n  " +
       key_text);
   console.warn("waiting for NAME.to-dealer in " + display(arguments.folder) +
-               "; keep this running");
+               ", the one file that `quorate root deal` or `import` writes on the administrator's "
+               "machine; keep this running, and copy it there");
 
   const ceremony::ToDealer to_dealer =
       await_proposal(console, arguments.folder, dealer.identity.public_key());

@@ -163,7 +163,10 @@ Result<TlsClients::Verified> TlsClients::verify(const std::string& forwarded) {
   const auto root_id = root == roots_.end() ? std::nullopt : statement::root_id_of(*root);
   if (!root_id) return fail(Code::unknown_root, "is not signed by a root listed in [tls]");
   QUORATE_TRY(const x509::Certificate certificate, x509::read_certificate(der));
-  if (!certificate.key) return fail(Code::key_not_allowed, "has an unsupported key");
+  if (!certificate.key)
+    return fail(Code::key_not_allowed,
+                "has an unsupported key; get a client certificate for an Ed25519, RSA, or ECDSA "
+                "P-256, P-384 or P-521 key");
   QUORATE_TRY(std::string common_name, name_of_client(der));
   if (known_.size() == Certificates::limit) known_.clear();
   return known_[forwarded] = {std::move(common_name), certificate.validity, *root_id,

@@ -239,7 +239,8 @@ Result<std::string> text_if_there(const json& object, const char* member, std::s
 }
 
 Unexpected<Error> no_object(std::string_view member) {
-  return fail(Code::malformed, "`" + std::string(member) + "` is missing, or not an object");
+  return fail(Code::malformed,
+              "`" + std::string(member) + "` in the AuthZEN request is missing, or not an object");
 }
 
 // What DPoP binds a proof to: "https://host/path".
@@ -264,7 +265,9 @@ Status check_known(const json& object, std::initializer_list<std::string_view> o
   for (const auto& [name, value] : object.items()) {
     const bool is_known = std::ranges::find(shown_members, name) != shown_members.end() ||
                           std::ranges::find(others, name) != others.end();
-    if (!is_known) return fail(Code::malformed, "unknown member `" + name + "`");
+    if (!is_known)
+      return fail(Code::malformed,
+                  "unknown member `" + name + "` in the JSON request to the gateway");
   }
   return Done{};
 }

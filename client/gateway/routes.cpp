@@ -402,7 +402,8 @@ Result<const Route*> find_route(const std::vector<Route>& routes, std::string_vi
                                 std::string_view host, std::string_view path) {
   // Programs that do not mind the case would do what no route for that method has allowed.
   if (const std::string usual = in_upper_case(method); usual != method && is_known_method(usual)) {
-    return fail(Code::field_not_allowed, "the method " + usual + " must be in upper case");
+    return fail(Code::field_not_allowed,
+                "the request's HTTP method " + usual + " must be in upper case");
   }
   if (path.find('%') == path.npos && http::parse_target(path))
     return decide_by_method(routes, {method, host, path});

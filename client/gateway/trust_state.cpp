@@ -148,7 +148,8 @@ Result<TrustTracker::Taken> TrustTracker::take_batch(ByteView bytes) {
   if (batch.root_id != wanted->second)
     return fail(Code::malformed,
                 "the quorum's revocation list names this batch of revocations under a different "
-                "root than the batch itself does");
+                "root than the batch itself does; whoever made the list is faulty or malicious, "
+                "and refetching won't help: tell the quorum's operators");
   std::erase_if(batches_, [&](const auto& entry) { return !named.contains(entry.first); });
   batches_.emplace(hash, std::make_shared<const statement::Batch>(std::move(batch)));
   return Taken::newer;

@@ -106,7 +106,9 @@ Result<ssh::PublicKey> make_requester_key(const Path& home_folder, const std::st
                      child) != 0)
       return fail(Code::tool_failed, "can't run ssh-keygen; on Debian, install openssh-client");
     if (os::wait_for(child) != 0)
-      return fail(Code::tool_failed, "ssh-keygen did not create " + key);
+      return fail(Code::tool_failed,
+                  "ssh-keygen did not create " + key +
+                      ", the front end's requester key; its own error message is above");
   }
   QUORATE_TRY(const std::string text, home::read_file(key + ".pub", ssh::key_text_limit));
   return ssh::read_key(text);

@@ -185,7 +185,9 @@ Result<oidc::Endpoints> Provider::endpoints(Moment now) {
   const oidc::Algorithm any = *settings_.provider.algorithms.begin();
   if (providers_.look_up(settings_.provider, std::nullopt, any, now.steady_ms) ==
       oidc::KeyLookup::pending) {
-    return fail(Code::provider_pending, name + " has not returned its login address yet");
+    return fail(Code::provider_pending,
+                "the gateway is still fetching the login address from the identity provider " +
+                    name + "; wait a few seconds");
   }
   return fail(Code::provider_unavailable, name + " does not answer, or its response is invalid");
 }

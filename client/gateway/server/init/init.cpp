@@ -272,7 +272,7 @@ class Init {
                   ->record.root_id());
         return Done{};
       }
-      return usage("it has not admitted this gateway's card for " + site.url);
+      return usage("the quorum has not admitted this gateway's card for " + site.url);
     };
     for (const attestation::Site& site : request_.sites) {
       if (!setup_.group.empty()) QUORATE_CHECK(find(site, false));
