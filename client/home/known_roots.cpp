@@ -204,7 +204,9 @@ Result<ceremony::SignedTranscript> KnownRoots::certificate(
     const ceremony::EpochRecord& record) const {
   const auto missing = [&](const std::string& reason) {
     return fail(Code::evidence_missing,
-                "no certificate of the root " + record.root + " is kept here" + reason);
+                "this client has no copy of the members' signed transcript of the key ceremony "
+                "(the epoch's certificate) for the root " +
+                    record.root + reason);
   };
   const Path path = certificate_path(folder_, record.root);
   std::error_code ignored;

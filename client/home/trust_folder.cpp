@@ -251,7 +251,9 @@ Status TrustStore::begin(const statement::Hash& first) {
 
 Result<TrustStore::Taken> TrustStore::take_bundle(const Envelope& envelope) {
   if (!chain_) {
-    return fail(Code::configuration, "this client does not follow a chain of trust bundles yet");
+    return fail(Code::configuration,
+                "this client does not follow a chain of trust bundles yet; run `quorate trust init "
+                "--sha256 HASH`, with the hash from an operator's `quorate trust show`");
   }
   TrustChain next = *chain_;  // the disk first: what was taken is never forgotten
   const auto outcome = next.take(envelope);

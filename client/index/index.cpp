@@ -102,7 +102,11 @@ std::uint64_t bucket_of(std::uint32_t tag, const IndexHead& head) {
   return (tag >> 4U) * count_buckets(head) >> 28U;
 }
 
-Unexpected<Error> damaged_index() { return fail(Code::malformed, "its index is damaged"); }
+Unexpected<Error> damaged_index() {
+  return fail(Code::malformed,
+              "its local search index is damaged; that is only a cache, and is rebuilt if you "
+              "delete its folder under audit/index in the home");
+}
 
 }  // namespace
 
@@ -135,7 +139,8 @@ class Index::Builder {
     revocation::RecordTerms terms = revocation::terms_of(record, std::cref(texts));
     if (terms.all.size() > max_terms)
       return fail(Code::too_large, "a ledger record has more than " + std::to_string(max_terms) +
-                                       " search terms (names, keys and people)");
+                                       " search terms (names, keys and people), too many to index; "
+                                       "searches still work, by reading every record");
     // The first record always matches the background query, so that a search learns of this ledger
     // even if no other record matches.
     if (number == 0) terms.all.push_back({Field::background});
@@ -170,7 +175,9 @@ Result<audit::Hash> Index::hash_texts_before(std::uint64_t end) const {
 
 Result<Index> Index::load(const audit::LedgerCopy& ledger_copy) {
   if (ledger_copy.mark().position.frontier.size() > UINT32_MAX)
-    return fail(Code::too_large, "the ledger has more records than an index can hold (2^32 - 1)");
+    return fail(Code::too_large,
+                "the ledger has more records than an index can hold (2^32 - 1); searches still "
+                "work, by reading every record");
   QUORATE_TRY(home::FileReader leaves, home::FileReader::open(ledger_copy.leaves_file(), 0));
   Index index(ledger_copy, std::move(leaves));
   index.texts_size_ = ledger_copy.texts_size();
@@ -333,7 +340,8 @@ Status Index::check(const audit::LedgerCopy& ledger_copy,
   QUORATE_CHECK(compared);
   if (files_done == index->files_.size() && difference == 0 && stored.facts == rebuilt.facts)
     return Done{};
-  return fail(Code::malformed, "its index differs from its records");
+  return fail(Code::malformed,
+              "the local search index, which is only a cache, differs from the pulled records");
 }
 
 // A malicious node can choose records whose rows pile up in a few buckets. Rows beyond the usual
@@ -350,7 +358,9 @@ Status Index::read_bucket(const IndexFile& file, std::uint32_t tag,
   }));
   crowded_rows_ += rows - std::min(rows, usual_rows);
   if (crowded_rows_ <= rows_per_record * (files_.back().head().end + 10'000)) return Done{};
-  return fail(Code::too_large, "its index has too many colliding entries");
+  return fail(Code::too_large,
+              "the local search index of a ledger has too many colliding entries; it is only a "
+              "cache, and is rebuilt if you delete its folder under audit/index in the home");
 }
 
 Result<Numbers> Index::find(const revocation::Query& query) const {
@@ -368,7 +378,8 @@ Result<Numbers> Index::find(const revocation::Query& query) const {
       if (numbers.size() + fact_rows.size() > max_found)
         return fail(Code::too_large,
                     "more than " + std::to_string(max_found) +
-                        " ledger records match, which is too many for an indexed search");
+                        " ledger records match, which is too many for an indexed search, so every "
+                        "record is read instead; no action is needed");
     }
   }
   for (const auto& fact : fact_rows.facts) numbers.push_back(fact.second);

@@ -168,7 +168,7 @@ Result<std::vector<Serial>> read_old_crl(ByteView file, const Issuer& issuer, st
   for (int i = 0; i < sk_X509_REVOKED_num(entries); ++i) {
     const X509_REVOKED* const entry = sk_X509_REVOKED_value(entries, i);
     const ASN1_INTEGER* const number = X509_REVOKED_get0_serialNumber(entry);
-    const std::string which = "its entry " + std::to_string(i + 1);
+    const std::string which = "the CRL's entry " + std::to_string(i + 1);
     if (X509_REVOKED_get_ext_by_critical(entry, 1, -1) >= 0)
       return fail(Code::usage,
                   which + " has a critical extension: have the CA make a CRL without it");

@@ -17,8 +17,10 @@ Result<Wiped> first_line(std::string_view text) {
   text = text.substr(0, text.find_first_of("\r\n"));
   // The libraries would end it at a NUL.
   if (text.size() > passphrase_limit || text.find('\0') != std::string_view::npos) {
-    return fail(Code::usage, "expected a passphrase: one line of text, of at most " +
-                                 std::to_string(passphrase_limit) + " bytes");
+    return fail(Code::usage,
+                "the passphrase has a NUL byte or is too long: expected one line of text, not "
+                "UTF-16, of at most " +
+                    std::to_string(passphrase_limit) + " bytes");
   }
   return Wiped(text);
 }

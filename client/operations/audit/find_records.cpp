@@ -99,7 +99,8 @@ Status select_wanted(const Wanted& wanted, const revocation::Select& select) {
     query.terms.insert({Field::root, std::string(text_of(*wanted.root_id))});
   } else {
     return fail(Code::too_large,
-                "the search has no filter, so it reads every record instead of using the index");
+                "the search has no filter, so it reads every record instead of using the index; no "
+                "action is needed");
   }
   return select(query, {});
 }

@@ -161,7 +161,9 @@ class Pulling {
     rpc::Milliseconds timeout = client_.options().timeout();
     if (ends_) timeout = std::chrono::ceil<rpc::Milliseconds>(*ends_ - Clock::now());
     if (timeout.count() <= 0)
-      return Answers(questions.size(), fail(Code::timed_out, "the pull ran out of time"));
+      return Answers(questions.size(), fail(Code::timed_out,
+                                            "the pull of the ledgers ran out of time; run `quorate "
+                                            "audit pull` to fetch the rest"));
     return rpc::call_all(quorum_, std::move(questions), timeout, rpc::WaitPolicy::first_failure);
   }
 

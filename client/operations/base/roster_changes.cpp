@@ -170,7 +170,10 @@ class RosterEdit {
     const std::string message = file + ": " + node.name + " has " + enumerated(clashes, " and ");
     const std::string advice =
         "ask its operator why; if those nodes have left, `quorate roster remove` takes them out";
-    if (displaced.size() > 1) return usage(message + ", and can replace only one node", advice);
+    if (displaced.size() > 1)
+      return usage(
+          message + ", so it clashes with several nodes of the roster, but can replace only one",
+          advice);
     const RosterNode* const own = before.find(node.identity);
     if (own != nullptr && (!own->is_learned || (own->has_vote && !displaced.front()->is_retired)))
       return usage(message + ", but is in the roster already, as " + own->name, advice);

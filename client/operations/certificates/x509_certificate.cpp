@@ -197,7 +197,8 @@ CommandResult<SigningResult> issue_pkcs12(Client& client, const X509Params& para
   if (!waits_for_approval(result)) return result;
   QUORATE_CHECK(home::write_file(key_path, key.pem.expose_text(), 0600, home::Existing::refuse));
   client.observer().warn("its new key is stored in " + display(key_path) +
-                         ", without a passphrase");
+                         ", without a passphrase; keep it there until the request is approved and "
+                         "the PKCS#12 file is written");
   result.error().next += " with " + pkcs12_command(target, key_path.string());
   return result;
 }

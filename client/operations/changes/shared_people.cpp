@@ -88,8 +88,11 @@ CommandResult<Done> check_one_new_operator(const changes::Entries& drafts,
       names.push_back(draft.name);
   }
   if (names.size() <= 1) return Done{};
-  return usage("each of these would become an operator, and none is a timer: " + joined(names),
-               "if they are different people, admit them one by one");
+  return usage(
+      "each of these would become an operator with a vote, and none is a timer (an operator's "
+      "unattended renewal job): " +
+          joined(names),
+      "if they are different people, admit them one by one");
 }
 
 CommandResult<Done> check_gives_something(const changes::Entry& draft, const changes::Head& head,
