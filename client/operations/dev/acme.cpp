@@ -156,7 +156,9 @@ Status follow_roster(const QuorumFolder& quorum_dir, const Service& service,
 
 Status fetch_directory(const QuorumFolder& quorum_dir, const AcmeSetup& setup) {
   // Setting TLS up costs far more than finding that nobody listens yet.
-  if (!is_listening(setup.port)) return fail(Code::io, "it is not listening");
+  if (!is_listening(setup.port))
+    return fail(Code::io, "the ACME front end has not opened its port " +
+                              std::to_string(setup.port) + " yet");
   const std::atomic<bool> is_stopping{false};
   io::Connection connection(acme_root_certificate(quorum_dir).string(),
                             io::Connection::Clock::now() + directory_answers_within, is_stopping);
@@ -235,7 +237,7 @@ Result<LocalService> start_prober(const QuorumFolder& quorum_dir, const Progress
   QUORATE_TRY(LocalService started, launch(service, {"--socket", socket.string()}, progress));
   QUORATE_CHECK(await(service, started, [&]() -> Status {
     if (is_listening(socket)) return Done{};
-    return fail(Code::io, "it is not listening at " + socket.string());
+    return fail(Code::io, "the ACME prober has not opened its socket yet: " + socket.string());
   }));
   return started;
 }

@@ -82,7 +82,8 @@ Result<LocalGateway> start_gateway(const QuorumFolder& quorum_dir, const Progres
               launch(service, {"run", service.dir / "etc/quorate/gateway.toml"}, progress));
   QUORATE_CHECK(await(service, gateway.service, [&]() -> Status {
     if (is_listening(*port)) return Done{};
-    return fail(Code::unreachable, "it is not listening");
+    return fail(Code::unreachable,
+                "the local gateway has not opened its port " + std::to_string(*port) + " yet");
   }));
   return gateway;
 }

@@ -101,7 +101,8 @@ CommandResult<Done> set_comment(const Client& client, const SignParams& params,
   } else if (params.written.is_for_tauri && !has_version &&
              comment.find(" version:") != std::string::npos) {
     client.observer().warn(
-        "Tauri's updater does not find a version after a space: give it with --app-version");
+        "the signature's comment has `version:` after a space, where Tauri's updater does not find "
+        "it; take it out of --comment, and sign with --app-version");
   }
   return Done{};
 }

@@ -170,7 +170,7 @@ CommandResult<KrlResult> make_krl(Client& client, const KrlParams& params) {
   const home::TrustStore& stored_trust = *root.trust_store;
   QUORATE_TRY(const auto list, home::read_list(stored_trust.list_of(root.record.root_id())));
   if (stored_trust.lists()->number() == 0 || !list) {
-    return usage("there is no revocation list yet", "`quorate revoke` makes the first one");
+    return usage("there is no revocation list yet", "`quorate revoke --renew` makes the first one");
   }
   KrlResult result{root.record, stored_trust.lists()->number(),
                    params.to ? home::TrustFolder(*params.to).krl() : stored_trust.folder().krl()};

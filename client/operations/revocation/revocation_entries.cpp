@@ -112,7 +112,9 @@ CommandResult<Done> check_what_stays(const RevocationTarget& target, std::uint64
         "valid: revoke them or their owner too");
   }
   if (!read.is_x509 || wanted.until.empty() || until >= *read.valid_before) return Done{};
-  const std::string message = printable(target.typed) + " may be valid again after --until";
+  const std::string message = printable(target.typed) +
+                              " may be valid again after --until, because the revocation would end "
+                              "before the certificate expires";
   if (wanted.is_stolen) return usage(message, "leave --until out");
   observer.warn("WARNING: " + message);
   return Done{};

@@ -57,7 +57,8 @@ CommandResult<Reading> read_public_file(const std::string& typed,
   const bool is_key = read->what.type == RevocationType::key;
   if (has_type_prefix && is_key != typed.starts_with("key:")) {
     return usage(file + " holds a " + (is_key ? "key" : "certificate") +
-                 ": give only the file name");
+                 ", which does not match the prefix `key:` or `serial:` before its name; give only "
+                 "the file name");
   }
   return *read;
 }

@@ -547,7 +547,9 @@ void check_requests(const std::vector<Bytes>& requests, const SubscribedRoot& ro
   if (invalid == 0) return;
   out.invalid += invalid;
   observer.warn("WARNING: the ACME front end " + url + " has " + std::to_string(invalid) +
-                " invalid revocation requests, which are skipped; the first: " + printable(first));
+                " invalid revocation requests, which are skipped. It may be faulty or malicious: "
+                "ask the subscribers before revoking by hand; the first: " +
+                printable(first));
 }
 
 Result<std::vector<Bytes>> fetch_waiting(io::Connection& connection, const std::string& url) {

@@ -27,7 +27,8 @@ CommandResult<EpochRecord> create_root(Client& client, const RootParams& params)
   if (params.purpose == x509::root_purpose) {
     observer.warn(
         terms.empty()
-            ? "warning: without --subject and --scope this root will sign nothing"
+            ? "warning: without --subject and --scope this root will sign nothing, and they can't "
+              "be added later; create a root with both, under another name"
             : "warning: browsers, Python's cryptography and PostgreSQL with passwords reject "
               "Ed25519 roots; `quorate root deal` makes an RSA root, which they accept");
   }

@@ -52,7 +52,10 @@ CommandResult<std::optional<OldCa>> read_old_ca(const Observer& observer, const 
   if (!params.certificate) {
     if (!params.crl.empty() || !params.leaves_end.empty() || root.terms != CaConstraintParams())
       return usage("the import of a CA needs its certificate", "add --certificate ca.pem");
-    if (is_ca) observer.warn("warning: without --certificate this root will sign nothing");
+    if (is_ca)
+      observer.warn(
+          "warning: without --certificate this root will sign nothing, and that can't be changed "
+          "after the import; stop and add it, or import again under another name");
     return std::optional<OldCa>();
   }
   if (!is_ca) return usage("--certificate is for --purpose x509-ca");

@@ -153,9 +153,9 @@ CommandResult<Done> welcome_members(Client& client, const EpochRecord& record, b
       handed = Unexpected(std::move(done).error());
   } else {
     client.observer().warn(
-        "warning: this reshare has no hand-over, so new members won't learn of the names of "
-        "published releases or "
-        "retirements, and get only the revocation lists whose roots they already trust");
+        "warning: the reshare ended with no hand-over, so new members may lack releases, "
+        "revocations and retirements; run `quorate-node list trust` on each, then `quorate revoke "
+        "--renew`, and repeat any retirement");
   }
   undone = republish(client, record);
   return handed;
