@@ -283,9 +283,10 @@ Status ListExchange::publish(const Envelope& envelope) {
   QUORATE_TRY(const SignedList list, lists_.verify(envelope));
   QUORATE_TRY(const bool is_added, take(list, nullptr));
   if (!is_added)
-    return fail(Code::batch_missing,
-                "the revocation list names a batch of revocations that neither this client nor any "
-                "node that answered has");
+    return fail(
+        Code::batch_missing,
+        "the revocation list names a batch of revocations that neither this client nor any "
+        "node that answered has; run `quorate revoke --renew` in the home that made the batch");
   std::vector<Node> to = nodes_.all();
   std::erase_if(
       to, [&](const Node& node) { return refusals_.contains({node.identity, list.root_id}); });

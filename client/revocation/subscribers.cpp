@@ -70,7 +70,8 @@ bool is_within_gap(const AdmissionOptions& options) {
 Result<std::vector<Bytes>> decode_waiting(std::string_view answer) {
   if (answer.size() > waiting_answer_limit)
     return fail(Code::too_large,
-                "the ACME front end's list of revocation requests is larger than 1 MiB");
+                "the ACME front end's list of revocation requests is larger than 1 MiB; check the "
+                "URL, and tell its operator");
   const auto list = json_or_null(answer);
   if (!list.is_array())
     return fail(Code::malformed,

@@ -71,7 +71,9 @@ Result<signing::Event> decode_signing(const ceremony::EpochRecord& record, frost
   }
   if (answer.has_partial()) return decode_partial(record, node, answer.partial());
   if (answer.has_refused()) return decode_refusal(record, node, answer.refused());
-  return fail(Code::malformed, "its response does not match the request");
+  return fail(Code::malformed,
+              "its response does not match the request; the node is faulty or malicious, so tell "
+              "its operator");
 }
 
 Result<ceremony::Event> decode_ceremony(frost::Identifier member, const Answer& answer) {
@@ -256,7 +258,9 @@ wire::v1::Ask ceremony_call(const ceremony::Call& call) {
 Status expect_body(const Answer& answer, Answer::BodyCase body) {
   if (answer.has_refused()) return Unexpected<Error>(refusal(answer.refused()));
   if (answer.body_case() == body) return Done{};
-  return fail(Code::malformed, "its response does not match the request");
+  return fail(Code::malformed,
+              "its response does not match the request; the node is faulty or malicious, so tell "
+              "its operator");
 }
 
 Error refusal(const wire::v1::Refused& refused) {

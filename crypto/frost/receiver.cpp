@@ -61,7 +61,8 @@ Result<Outcome> combine(std::span<const Commitments> deals, std::span<const Iden
   if (!is_same && !QUORATE_PLANTED(unchecked_threshold)) {
     return fail(
         Code::wrong_participants,
-        "can't combine the ceremony's deals: the dealers committed to different thresholds");
+        "can't combine the ceremony's deals: the dealers committed to different thresholds; one is "
+        "faulty or malicious, so have the operators investigate before you try again");
   }
   Outcome outcome;
   for (std::size_t k = 0; k < threshold; ++k) {

@@ -48,7 +48,8 @@ Result<Commitments> next_commitments(Sharing sharing, const Commitments& base,
     if (deal.size() != dealt || deal.empty()) {
       return fail(
           Code::wrong_participants,
-          "can't combine the ceremony's deals: the dealers committed to different thresholds");
+          "can't combine the ceremony's deals: the dealers committed to different thresholds; one "
+          "is faulty or malicious, so have the operators investigate before you try again");
     }
     const Scalar weight = weight_of(sharing, deals, dealer);
     for (std::size_t k = 0; k < dealt; ++k) {
@@ -67,7 +68,8 @@ Result<Commitments> next_commitments(Sharing sharing, const Commitments& base,
   if (QUORATE_PLANTED(refresh_with_constant)) return commitments;
   if (commitments.front() != base.front() && !QUORATE_PLANTED(unchecked_dealt_constant)) {
     return fail(Code::share_invalid,
-                "the ceremony's deals produce a different key than the root's public key");
+                "the ceremony's deals produce a different key than the root's public key; a dealer "
+                "is faulty or malicious, so have the operators investigate before you try again");
   }
   return commitments;
 }

@@ -65,7 +65,8 @@ Result<Share> open(ByteView envelope, const DealContext& context, std::uint16_t 
   if (!shared || crypto_box_open_easy_afternm(plain.expose().data(), box.data(), box.size(),
                                               nonce.data(), shared->expose().data()) != 0)
     return fail(Code::deal_invalid,
-                "the encrypted share that the dealer sent to this member can't be decrypted");
+                "the encrypted share that the dealer sent to this member can't be decrypted; the "
+                "dealer is faulty or malicious, so have it investigated before you try again");
   return Share{holder, SecretInteger(plain.expose())};
 }
 

@@ -157,7 +157,8 @@ Status check_commitments(const Change& change, const SubDeal& deal) {
   }
   if (modulus.is_unit(product)) return Done{};
   return fail(Code::deal_invalid,
-              "invalid RSA deal: a commitment is out of range, or has a factor of the modulus");
+              "invalid RSA deal: a commitment is out of range, or has a factor of the modulus; the "
+              "member that dealt it is faulty or malicious, so have its operator investigate");
 }
 
 std::optional<Share> open_sub_share(const Change& change, const Delivery& delivery,

@@ -18,7 +18,8 @@ Status check_validators(const acme::Evidence& evidence, const ed25519::Point& se
   // Those that are no members count for nothing, but would be stored with the approval.
   if (evidence.validations.size() > 2 * members.members.size()) {
     return fail(Code::evidence_malformed,
-                "the ACME evidence lists more than twice as many nodes as the root has members");
+                "the ACME evidence lists more than twice as many nodes as the root has members; "
+                "the ACME front end is faulty or malicious, so tell its operator");
   }
   QUORATE_CHECK(acme::verify_validation_results(evidence));
   const auto is_member = [&](const acme::Identity& validator) {

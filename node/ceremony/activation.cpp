@@ -58,9 +58,10 @@ struct Activation::Certified {
       };
       if (std::ranges::count_if(quorum.members, has_dealt) >= quorum.threshold) return Done{};
     }
-    return fail(Code::base_differs,
-                "too few of this node's own quorum have dealt for it to give up its share; send "
-                "the oldest signed transcript first");
+    return fail(
+        Code::base_differs,
+        "this node keeps its share, since too few of the members that it knows dealt in this "
+        "reshare: it missed an earlier one, or the transcript is forged; run `quorate doctor`");
   }
 };
 
@@ -149,8 +150,10 @@ Status Activation::check_is_for_own_root(const Certified& certified) {
   if (const StoredRoot* own = roots_.find(proposal.root)) {
     if (!has_key || !is_same_root(certified.claimed, own->record)) return name_conflict;
     if (proposal.is_imported() == own->lifecycle.is_imported()) return Done{};
-    return fail(Code::base_differs,
-                "the proposal and this node disagree on whether the root was imported");
+    return fail(
+        Code::base_differs,
+        "the proposal and this node disagree on whether the root was imported; the proposing "
+        "client is faulty or malicious, so compare with `quorate root show` and propose again");
   }
   if (has_key) {
     QUORATE_TRY(const auto name, store_.roots().name_of(certified.claimed.root_id()));

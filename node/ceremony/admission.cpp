@@ -153,14 +153,18 @@ Status check_timed_refresh(const config::NodeConfig& config, const StoredRoot& o
 Result<Proposal> stored_proposal(ByteView bytes) {
   Result<Proposal> proposal = ceremony::decode_proposal(bytes);
   if (!proposal || !ceremony::check(*proposal))
-    return fail(Code::io, "the node's database is damaged: a stored ceremony proposal is invalid");
+    return fail(Code::io,
+                "the node's database is damaged: a stored ceremony proposal is invalid; replace "
+                "the node, and never restore it from a backup");
   return proposal;
 }
 
 Result<EpochRecord> stored_record(ByteView bytes) {
   Result<EpochRecord> record = ceremony::decode_epoch_record(bytes);
   if (!record)
-    return fail(Code::io, "the stored record of a ceremony is damaged in the node's database");
+    return fail(Code::io,
+                "the stored record of a ceremony is damaged in the node's database; replace the "
+                "node, and never restore it from a backup");
   return record;
 }
 

@@ -96,7 +96,8 @@ Status Ceremonies::finish_handover(const store::HandOverRow& row,
   QUORATE_TRY(const std::optional<std::string> root, store_.roots().name_of(row.root_id));
   if (!root)
     return fail(Code::io,
-                "the node's database is damaged: a stored hand-over belongs to an unknown root");
+                "the node's database is damaged: a stored hand-over belongs to an unknown root; "
+                "replace the node, and never restore it from a backup");
   QUORATE_TRY(const auto known, store_.retirements().of_root(row.root_id));
   roots_.mark_stale(*root);
   return context_.durably([&]() -> Status {

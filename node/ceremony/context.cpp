@@ -91,7 +91,8 @@ CeremonyReply CeremonyContext::abort(CeremonyRow row, AbortReason reason) {
   if (row.state == CeremonyState::confirmed || row.state == CeremonyState::active) {
     return refuse(
         Code::ceremony_ended,
-        "this node has already confirmed the ceremony: only its signed transcript can end it now");
+        "this node has already confirmed the ceremony, so it can't be cancelled here: only its "
+        "signed transcript can end it now; check its result with `quorate status`");
   }
   if (row.state != CeremonyState::aborted)
     QUORATE_CHECK(durably([&] { return write_abort(row, reason); }));
@@ -129,7 +130,8 @@ Status CeremonyContext::write_abort(CeremonyRow& row, AbortReason reason) {
   if (self == nullptr)
     return fail(Code::io,
                 "the node's database is damaged or belongs to another node: a stored ceremony is "
-                "not this node's");
+                "not this node's; if it is the right database, replace the node, and never restore "
+                "it from a backup");
   row.answer =
       sign(ceremony::abort_label, ceremony::encode(ceremony::Abort{row.id, self->index, reason}));
   row.deals.clear();

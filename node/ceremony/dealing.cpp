@@ -140,7 +140,8 @@ Answered<Received> Dealing::receive(const CeremonyRow& row, const std::vector<Si
   if (self == nullptr)
     return refuse(
         Code::not_a_member,
-        "the client asked this node to check deals, but it receives no share in this ceremony");
+        "the client asked this node to check deals, but it receives no share in this ceremony; the "
+        "client is faulty or malicious, so start a new ceremony from a trusted one");
   std::vector<Signed> hellos = row.hellos;
   auto first_deal = messages.begin();
   if (proposal.sharing() == dkg::Sharing::reshare) {

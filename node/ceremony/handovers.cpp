@@ -52,7 +52,9 @@ Result<bool> HandOvers::check_may_give(const Give& call) {
     // epoch. A note given now could miss those.
     if (QUORATE_PLANTED(note_at_deal) && root->share && root->lifecycle.handovers.empty())
       return false;
-    return fail(Code::epoch_behind, "this node has not seen the signed transcript of that reshare");
+    return fail(Code::epoch_behind,
+                "this node has not seen the signed transcript of that reshare yet; run `quorate "
+                "root handover` again, and `quorate doctor` if the node stays behind");
   }
   if (row->state == Row::State::done) return true;
   QUORATE_TRY(const ceremony::Proposal proposal, stored_proposal(row->proposal));
@@ -61,7 +63,7 @@ Result<bool> HandOvers::check_may_give(const Give& call) {
   if (!had_share)
     return fail(Code::handover_pending,
                 "this node had no share when that reshare ended the epoch, so it can't hand over "
-                "the root's state");
+                "the root's state; run `quorate root handover` when the other old members are up");
   const bool waits_for_earlier = std::ranges::any_of(rows, [&](const Row& other) {
     return other.state == Row::State::waiting && other.epoch <= proposal.base.epoch;
   });
@@ -135,9 +137,10 @@ Result<ceremony::HandoverNote> HandOvers::own_note(const Give& call, std::uint64
   QUORATE_TRY(std::vector<Bytes> parts, own_parts(call.root, change_set));
   if (note.list_roots.size() > ceremony::max_list_roots ||
       note.retirements.size() > ceremony::max_retirements || parts.size() > ceremony::max_parts) {
-    return fail(Code::too_large,
-                "this node's state is too large to hand over: a hand-over carries at most 64 "
-                "revocation roots, 64 retirements and 1,024 parts");
+    return fail(
+        Code::too_large,
+        "this node's state is too large to hand over: the limit is 64 revocation roots, 64 "
+        "retirements and 1,024 parts; the last resort, --without-handover, loses revocations");
   }
   offered_.clear();
   offered_s_ = now_s;
@@ -352,7 +355,8 @@ Status HandOvers::write_part(const Row& row, const ceremony::HandoverPart& part,
     if (!kind || !has_names(*kind))
       return fail(
           Code::malformed,
-          "the hand-over lists released names, but a root of this purpose releases no names");
+          "the hand-over lists released names, but a root of this purpose releases no names; an "
+          "old member or the client is faulty or malicious, so have its operator investigate");
     if (QUORATE_PLANTED(names_not_handed_over)) return Done{};
     for (const ceremony::ReleasedName& released : *names)
       QUORATE_CHECK(store_.releases().merge_name(row.root_id, released.name,
@@ -421,7 +425,8 @@ Answered<MissingParts> HandOvers::take(const ed25519::Point& client, const Take&
   QUORATE_TRY(const std::optional<Row> row, find_row(call.root, call.transcript));
   if (!row)
     return refuse(Code::epoch_behind,
-                  "this node has not seen the signed transcript of that reshare");
+                  "this node has not seen the signed transcript of that reshare yet; run `quorate "
+                  "root handover` again, and `quorate doctor` if the node stays behind");
   if (row->state != Row::State::waiting) return MissingParts{{}, true};
   if (QUORATE_PLANTED(no_late_takeover) &&
       find_root(call.root)->record.transcript != call.transcript)

@@ -20,7 +20,8 @@ Status read_retirements(store::Store& store, StoredRoot& root) {
     const Result<Retirement> retirement = ceremony::decode_retirement(row.body);
     if (!retirement)
       return fail(Code::io, "a stored retirement of " + root.record.root +
-                                " is damaged in the node's database");
+                                " is damaged in the node's database; replace the node, and never "
+                                "restore it from a backup");
     if (retirement->what == Retirement::What::take_back) continue;
     const Bytes take_back_body = encode(Retirement{Retirement::What::take_back, retirement->root_id,
                                                    retirement->from, retirement->until});
@@ -47,8 +48,9 @@ Result<std::uint64_t> greatest_marked(store::Store& store, store::Mark mark,
 
 Result<StoredRoot> read_stored_root(store::Store& store, const store::RootRow& row,
                                     const ed25519::Point& identity) {
-  const auto damaged = fail(
-      Code::io, "the stored record of root " + row.name + " is damaged in the node's database");
+  const auto damaged = fail(Code::io, "the stored record of root " + row.name +
+                                          " is damaged in the node's database; replace the node, "
+                                          "and never restore it from a backup");
   Result<ceremony::EpochRecord> record = ceremony::decode_epoch_record(row.record);
   if (!record || record->root_id() != row.root_id) return damaged;
   StoredRoot root{*std::move(record), StoredRoot::State::active, {row.ceremony}};
@@ -57,8 +59,8 @@ Result<StoredRoot> read_stored_root(store::Store& store, const store::RootRow& r
     root.state = self == nullptr ? StoredRoot::State::removed : StoredRoot::State::share_missing;
   } else if (self == nullptr) {
     return fail(Code::io, "this node's identity is not a member of its own root " + row.name +
-                              ": the identity key and the database are from different nodes, or "
-                              "the database is damaged");
+                              ": its key and database are from different nodes, or damaged; "
+                              "correct the mix-up or replace the node, never restore a backup");
   } else {
     root.share = StoredRoot::Share{self->index, std::nullopt, *row.share};
     if (const auto* commitments = std::get_if<dkg::Commitments>(&root.record.key)) {
