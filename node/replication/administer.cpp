@@ -21,7 +21,9 @@ Result<Row> make_first_replica(sql::Database& database, ledger::Ledger& ledger, 
                 file.path().string() +
                     " shows that this node has run on another database, with commits that this "
                     "copy lacks: " +
-                    missing + ". Go on with that database, or with the newest copy of it");
+                    missing +
+                    ". Go on with that database, or with a standby that has all its commits, never "
+                    "with a backup");
   }
   QUORATE_TRY(proof.tree, ledger.tree());
   proof.change = newest;
@@ -59,9 +61,9 @@ Result<std::vector<Id>> dead_of_name(const View& view, const std::string& name,
     names.insert(row.name);
     if (row.name != name) continue;
     if (!row.missing.empty()) {
-      return fail(Code::usage,
-                  "replica " + name + " has found commits missing (" + row.missing +
-                      "), so it can't be removed: bring back the database that has them");
+      return fail(Code::usage, "replica " + name + " has found commits missing (" + row.missing +
+                                   "), so it can't be removed: bring back the database that has "
+                                   "them, usually the former primary, never a backup");
     }
     if (is_silent(row, server_ms)) dead.push_back(row.id);
   }

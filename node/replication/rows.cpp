@@ -62,7 +62,7 @@ constexpr int starts_of_replica = 14;
 Unexpected<Error> damaged_table(const std::string& table) {
   return fail(Code::io, "the table `" + table +
                             "` is not as the replicas wrote it: undo what was done to it, or "
-                            "restore the database");
+                            "replace the node; never restore its database from a backup");
 }
 
 // Reads the columns of a row one after the other, and remembers whether one made no sense.

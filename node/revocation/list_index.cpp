@@ -18,7 +18,9 @@ Status read_lists(const std::vector<ListRow>& rows, std::vector<IndexedList>& ou
   for (const ListRow& row : rows) {
     auto contents = statement::parse_revocation(row.payload);
     if (!contents)
-      return fail(Code::io, "a stored revocation list is damaged in the node's database");
+      return fail(Code::io,
+                  "a stored revocation list is damaged in the node's database; replace the node, "
+                  "and never restore it from a backup");
     out.push_back(indexed(row, *std::move(contents)));
   }
   return Done{};
@@ -61,7 +63,8 @@ Result<ListIndex> ListIndex::read(Rows& rows) {
     auto batch = statement::decode_batch(bytes.value_or(Bytes()));
     if (!batch)
       return fail(Code::io,
-                  "a stored batch of revoked certificates is damaged in the node's database");
+                  "a stored batch of revoked certificates is damaged in the node's database; "
+                  "replace the node, and never restore it from a backup");
     index.batches_[hash] = std::make_shared<const statement::Batch>(*std::move(batch));
   }
   QUORATE_TRY(const std::vector<RootId> root_ids, rows.list_roots());

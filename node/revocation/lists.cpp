@@ -152,9 +152,11 @@ Status check_capacity(const RootLists& own, const RevocationContents& proposed, 
     const std::size_t capacity =
         is_certificate ? limits.bytes_with_certificates : limits.bytes_with_others;
     if (bytes <= capacity) continue;
-    return fail(Code::list_full, "the revocation list would have " + std::to_string(bytes) +
-                                     " bytes, but the limit for a list that adds " +
-                                     entry_text(entry) + " is " + std::to_string(capacity));
+    return fail(Code::list_full,
+                "the revocation list would have " + std::to_string(bytes) +
+                    " bytes, but the limit for a list that adds " + entry_text(entry) + " is " +
+                    std::to_string(capacity) +
+                    "; `quorate revoke --renew --batch` moves X.509 certificates out of the list");
   }
   if (added <= limits.added_bytes) return Done{};
   return wrong_list("entries: the revocation list's entries that are new to this node take " +
@@ -174,13 +176,16 @@ Status check_counts(const Entries& proposed, const std::vector<RevocationEntry>&
   const std::size_t max_total = roots_that_fit * limits.certificates_of_a_root;
   if (!growing.empty() && of_all_roots > max_total) {
     return fail(Code::list_full, "a revocation list and its batches may have at most " +
-                                     std::to_string(max_total) + " certificates");
+                                     std::to_string(max_total) +
+                                     " certificates, of all roots together; no more can be revoked "
+                                     "until some expire and a renewed list drops them");
   }
   for (const RootId& root_id : growing) {
     if (proposed.count_certificates(root_id, now_s) <= limits.certificates_of_a_root) continue;
-    return fail(Code::list_full, "at most " + std::to_string(limits.certificates_of_a_root) +
-                                     " certificates of root " + to_hex(root_id) +
-                                     " can be revoked at a time");
+    return fail(Code::list_full,
+                "at most " + std::to_string(limits.certificates_of_a_root) +
+                    " certificates of root " + to_hex(root_id) +
+                    " can be revoked at a time; no more can be added until some of those expire");
   }
   return Done{};
 }
@@ -203,7 +208,9 @@ Result<statement::Batches> batches_of(const ListIndex& index, const OfferedBatch
     const auto name = batch_in(entry);
     if (!name) continue;
     if (++count > statement::max_batches_per_list)
-      return fail(Code::list_full, "a revocation list may name at most 256 batches");
+      return fail(Code::list_full,
+                  "a revocation list may name at most 256 batches; a batch can be dropped once all "
+                  "of its certificates have expired, or have moved to another batch");
     std::shared_ptr<const statement::Batch> batch;
     if (const auto stored = index.batches().find(name->hash); stored != index.batches().end()) {
       batch = stored->second;
@@ -356,7 +363,9 @@ Status TrustStore::trust_list_root(const ssh::PublicKey& list_root) {
   // Also one that is trusted already gets its row: `bundle free` may drop the bundle that names it.
   if (!known->trusted_list_roots.contains(*root_id) &&
       known->trusted_list_roots.size() >= max_trusted_roots)
-    return fail(Code::too_large, "a node can trust at most 64 revocation roots");
+    return fail(Code::too_large,
+                "a node can trust at most 64 revocation roots; `quorate-node list forget` drops "
+                "one, but for good, and what only its lists revoke is then no longer refused");
   summary_.reset();
   return Rows(*database_).put_trusted({*root_id, list_root.blob(), false});
 }

@@ -184,9 +184,10 @@ Result<ListRow> Rows::list(const RootId& root_id, const Hash& document) {
                       "signature FROM holding_list_kept WHERE root_id = ?1 AND document = ?2",
                       root_id, document));
   if (!row)
-    return fail(Code::io,
-                "a revocation list is in the node's index but not in its database: the database is "
-                "damaged, or another process changed it");
+    return fail(
+        Code::io,
+        "a revocation list is in the node's index but not in its database: the database is "
+        "damaged, or another process changed it; if a restart does not help, replace the node");
   return *std::move(row);
 }
 

@@ -82,8 +82,9 @@ Status check_whose(sql::Database& database, const config::NodeConfig& config,
   QUORATE_TRY(const std::optional<replication::Origin> found, replication::origin_of(database));
   if (!found) {
     return fail(Code::configuration,
-                "the database that node.toml names is empty. Correct `database`, or restore the "
-                "node's data there; `quorate-node database move` fills a new one from node.db");
+                "the database that node.toml names is empty. Correct `database`; `quorate-node "
+                "database move` fills a new one from node.db. If the data is lost, replace the "
+                "node: never restore a backup");
   }
   const std::string own = ledger::origin_of(config.quorum, config.name);
   if (found->origin != own) {

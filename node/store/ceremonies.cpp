@@ -50,7 +50,9 @@ Result<CeremonyRow> read(const sql::Query& row) {
   ceremony.not_after = row.number(3);
   const std::int64_t state = row.integer(4);
   if (state < 1 || state > 5)
-    return fail(Code::io, "the node's database is damaged: a stored ceremony has an unknown state");
+    return fail(Code::io,
+                "the node's database is damaged: a stored ceremony has an unknown state; replace "
+                "the node, and never restore it from a backup");
   ceremony.state = static_cast<CeremonyState>(state);
   QUORATE_TRY(ceremony.hello, decode_one(row.view(5)));
   ceremony.receive_keys = row.blob(6);
@@ -70,14 +72,17 @@ Result<CeremonyRow> read(const sql::Query& row) {
       !ceremony.answer;
   if (lacks_deal || lacks_answer) {
     return fail(Code::io,
-                "the node's database is damaged: a stored ceremony lacks its deal or its response");
+                "the node's database is damaged: a stored ceremony lacks its deal or its response; "
+                "replace the node, and never restore it from a backup");
   }
   return ceremony;
 }
 
 Result<HandOverRow> read_handover(const sql::Query& row) {
   if (row.integer(5) < 0 || row.integer(5) > static_cast<int>(HandOverRow::State::done))
-    return fail(Code::io, "a stored hand-over is damaged in the node's database");
+    return fail(Code::io,
+                "a stored hand-over is damaged in the node's database; replace the node, and never "
+                "restore it from a backup");
   return sql::row_of<HandOverRow, Hash, Hash, std::uint64_t, Bytes, std::uint64_t,
                      HandOverRow::State>(row);
 }

@@ -24,7 +24,9 @@ ledger::PackedTexts stored_form(std::span<const AnyText> texts) {
 }
 
 Unexpected<Error> damaged_texts() {
-  return fail(Code::io, "the stored texts of a ledger record are damaged in the node's database");
+  return fail(Code::io,
+              "the stored texts of a ledger record are damaged in the node's database; replace the "
+              "node, and never restore it from a backup");
 }
 
 Result<std::optional<Bytes>> statement_among(ByteView stored) {

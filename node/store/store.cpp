@@ -251,7 +251,8 @@ Status Store::check_shared() {
   }
   if (version < (is_postgres ? newest_layout : layout_version)) {
     return fail(Code::io, "the database says that it has layout " + std::to_string(version) +
-                              ", which no release wrote there; restore the whole database");
+                              ", which no release wrote there; undo that change, or replace the "
+                              "node; never restore it from a backup");
   }
   if (is_postgres) return check_postgres_tables(*database_);
   QUORATE_CHECK(check_tables(tables));
@@ -406,7 +407,8 @@ Status Store::check_tables(std::string_view sql) {
     QUORATE_TRY(const bool is_there, query.bind(1, statement).step());
     if (!is_there) {
       return fail(Code::io,
-                  "a table of the database was changed or dropped outside Quorate; expected " +
+                  "a table of the database was changed or dropped outside Quorate; undo that or "
+                  "replace the node, but never restore a backup; expected " +
                       statement.substr(0, statement.find('(')));
     }
     query.reset();

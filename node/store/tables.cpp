@@ -371,7 +371,9 @@ Status check_postgres_tables(sql::Database& database) {
   for (const Table& table : all_tables()) {
     const auto actual = found.find(table.name);
     if (actual == found.end())
-      return changed_on_server(table, "is missing; restore the whole database");
+      return changed_on_server(
+          table,
+          "is missing; if it was dropped, replace the node, and never restore it from a backup");
     if (!actual->second.is_logged) {
       return changed_on_server(table, "is unlogged, so a crash would empty it; run ALTER TABLE " +
                                           std::string(table.name) + " SET LOGGED");

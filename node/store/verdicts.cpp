@@ -17,7 +17,8 @@ constexpr std::size_t weight_of_old_verdict = 8;
 Unexpected<Error> answer_rewritten(std::uint64_t leaf, const char* problem) {
   return fail(Code::ledger_rewritten,
               "this node's ledger was rewritten: the stored verdict of leaf " +
-                  std::to_string(leaf) + " " + problem);
+                  std::to_string(leaf) + " " + problem +
+                  "; keep the database as evidence and replace the node; never restore a backup");
 }
 
 sql::Query& bind_answer(sql::Query& query, std::uint64_t leaf, const AnswerRow& row) {

@@ -89,7 +89,7 @@ Status Rows::check_types() const {
     return fail(Code::io, "PostgreSQL's column " +
                               printable(libpq().PQfname(result_.get(), column)) +
                               " holds neither whole numbers nor bytes: undo what was done to its "
-                              "table");
+                              "table, but never by restoring a backup");
   }
   return Done{};
 }

@@ -55,10 +55,10 @@ class RealFile final : public File {
       if (bytes_read < 0 && errno == EINTR) continue;
       if (bytes_read < 0) return failed_on(path_);
       if (bytes_read == 0)
-        return fail(
-            Code::io,
-            path_.string() +
-                ": unexpected end of file; it is damaged, or was truncated while it was read");
+        return fail(Code::io,
+                    path_.string() +
+                        ": unexpected end of file; it is damaged, or was truncated while it was "
+                        "read. Never restore a node's database or proof file from a backup");
       offset += static_cast<std::uint64_t>(bytes_read);
       out = out.subspan(static_cast<std::size_t>(bytes_read));
     }

@@ -192,7 +192,9 @@ Status check_form(const OrderParams& params) {
 
 Result<OrderParams> decode_terms(ByteView bytes) {
   if (bytes.size() > terms_limit)
-    return fail(Code::too_large, "malformed ACME order: the terms have more than 13 KiB");
+    return fail(Code::too_large,
+                "malformed ACME order: its names and parameters have more than 13 KiB, which no "
+                "valid order has; the ACME server that sent it is faulty or malicious");
   encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version of the terms"));
   if (version != 1 && version != 2)

@@ -132,7 +132,7 @@ Result<Get> read_get(encoding::Reader& in) {
   if (!get.path.starts_with('/') || !is_made_of(get.path, Letters::any_case, "/._-"))
     return fail(Code::malformed,
                 "the path in the node's HTTP request to the prober must begin with /, and have "
-                "only letters, digits and /._-");
+                "only letters, digits and /._-; the sender is faulty or malicious");
   return get;
 }
 
@@ -350,7 +350,10 @@ Bytes encode(const Probe& probe) {
 
 Result<Probe> decode_probe(ByteView bytes) {
   if (bytes.size() > message_limit)
-    return fail(Code::too_large, "the node's request to the prober is larger than 64 KiB");
+    return fail(
+        Code::too_large,
+        "the node's request to the prober is larger than 64 KiB; if the node's DNS settings for "
+        "ACME (zones, trust anchors) are not that large, the sender is faulty");
   encoding::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version"));
   if (version != probe_version)
@@ -361,7 +364,8 @@ Result<Probe> decode_probe(ByteView bytes) {
   QUORATE_TRY(probe.timeout_ms, in.u32("the timeout"));
   if (probe.timeout_ms == 0 || probe.timeout_ms > max_timeout_ms)
     return fail(Code::malformed,
-                "the timeout in the node's request to the prober must be 1 to 10,000 ms");
+                "the timeout in the node's request to the prober must be 1 to 10,000 ms; no "
+                "setting controls it, so the sender is faulty or from another release");
   QUORATE_TRY(const std::uint8_t kind, in.u8("the probe's kind"));
   if (ProbeKind{kind} == ProbeKind::query) {
     QUORATE_TRY(probe.what, read_query(in));
