@@ -387,8 +387,8 @@ Bytes certificate(ByteView to_be_signed, ByteView signature_blob) {
 
 Result<ParsedCertificate> ParsedCertificate::parse(ByteView blob) {
   if (blob.size() > certificate_limit) {
-    return fail(Code::too_large, "the SSH certificate has " + std::to_string(blob.size()) +
-                                     " bytes, but may have at most " +
+    return fail(Code::too_large, "the SSH certificate being read has " +
+                                     std::to_string(blob.size()) + " bytes, but may have at most " +
                                      std::to_string(certificate_limit));
   }
   Reader reader(blob);

@@ -49,7 +49,10 @@ Result<Bytes> read_up_to_key(Reader& reader) {
   if (text_of(found_magic) != magic_preamble)
     return fail(Code::malformed, "does not begin with SSHSIG");
   QUORATE_TRY(const std::uint32_t found_version, reader.u32("the version"));
-  if (found_version != version) return fail(Code::malformed, "its version is not 1");
+  if (found_version != version)
+    return fail(Code::malformed,
+                "the SSH signature's format version is not 1: it is damaged, or was not made by "
+                "`ssh-keygen -Y sign`");
   QUORATE_TRY(const ByteView key_blob, reader.string(certificate_limit, "the public key"));
   return plain_key_blob(key_blob);
 }
@@ -59,7 +62,10 @@ Result<Sshsig> read(ByteView blob) {
   QUORATE_TRY(const Bytes key_blob, read_up_to_key(reader));
   QUORATE_TRY(PublicKey key, PublicKey::parse(key_blob));
   QUORATE_TRY(std::string name_space, reader.text(name_space_limit, "the namespace"));
-  if (name_space.empty()) return fail(Code::malformed, "the namespace is empty");
+  if (name_space.empty())
+    return fail(Code::malformed,
+                "the SSH signature's namespace is empty: it is damaged, or was not made by "
+                "`ssh-keygen -Y sign`");
   QUORATE_TRY(const ByteView reserved, reader.string(0, "the reserved field"));
   QUORATE_INVARIANT(reserved.empty());
   QUORATE_TRY(const ByteView hash_name, reader.string(sshsig_limit, "the hash's name"));

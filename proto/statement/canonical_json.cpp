@@ -50,7 +50,9 @@ Status measure(const element& value, CanonicalForm& form) {
     case element_type::INT64: {
       const std::int64_t integer = value.get_int64().value();
       if (integer > largest_integer || integer < -largest_integer)
-        return fail(Code::malformed, "the JSON has an integer beyond 2^53-1");
+        return fail(Code::malformed,
+                    "the payload's JSON has an integer beyond 2^53-1; whoever made it must correct "
+                    "it, as editing breaks signatures");
       form.size += std::to_string(integer).size();
       return Done{};
     }
@@ -62,7 +64,9 @@ Status measure(const element& value, CanonicalForm& form) {
     case element_type::UINT64:  // beyond 2^63
     case element_type::DOUBLE: break;
   }
-  return fail(Code::malformed, "the JSON has a number that is not an integer, or too large");
+  return fail(Code::malformed,
+              "the payload's JSON has a number that is not an integer, or too large; whoever made "
+              "it must correct it, as editing breaks signatures");
 }
 
 // Of a text that simdjson has accepted.
@@ -73,7 +77,10 @@ json tree_of(std::string_view text) { return json::parse(text, nullptr, false); 
 Result<element> parse_canonical(simdjson::dom::parser& parser, ByteView text) {
   const std::string_view input = text_of(text);
   QUORATE_TRY(const element whole, parse_json(parser, input));
-  if (!whole.is_object()) return fail(Code::malformed, "the JSON is not an object");
+  if (!whole.is_object())
+    return fail(Code::malformed,
+                "the payload's JSON is not an object: the payload is damaged, or its sender is "
+                "faulty or malicious");
   CanonicalForm form;
   QUORATE_CHECK(measure(whole, form));
   // Without escapes, every other way to write the same members in the same order is longer. Writing
@@ -82,8 +89,8 @@ Result<element> parse_canonical(simdjson::dom::parser& parser, ByteView text) {
   if (!form.has_same_order ||
       (has_escapes ? canonical(tree_of(input)) != input : form.size != input.size())) {
     return fail(Code::malformed,
-                "the JSON is not in its canonical form: sorted keys, no whitespace and no needless "
-                "escapes");
+                "the payload's JSON is not in its canonical form (sorted keys, no whitespace, no "
+                "needless escapes); get an unedited copy, as reformatting breaks signatures");
   }
   return whole;
 }
@@ -92,7 +99,10 @@ Result<json> parse_canonical(ByteView text) {
   simdjson::dom::parser parser;
   QUORATE_CHECK(parse_canonical(parser, text));
   json value = tree_of(text_of(text));
-  if (!value.is_object()) return fail(Code::malformed, "the JSON is not an object");
+  if (!value.is_object())
+    return fail(Code::malformed,
+                "the payload's JSON is not an object: the payload is damaged, or its sender is "
+                "faulty or malicious");
   return value;
 }
 

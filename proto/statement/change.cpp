@@ -54,8 +54,10 @@ Status check_names_and_numbers(std::span<const Entry> entries) {
     const Entry& entry = entries[i];
     if (entry.type == EntryType::policy ? entry.name != policy_name
                                         : !encoding::is_person_name(entry.name))
-      return fail(Code::malformed, "`" + printable(entry.name) +
-                                       "` is not a valid name for this type of entry in a change");
+      return fail(Code::malformed,
+                  "`" + printable(entry.name) +
+                      "` is not a valid name in a change: use 1 to 63 of a-z, 0-9 and ._-, "
+                      "beginning with a letter or digit (a policy entry has no name)");
     if (i > 0 && entries[i - 1].name >= entry.name)
       return fail(Code::malformed,
                   "the change has two entries with the same name, or the program that made it did "

@@ -41,7 +41,9 @@ Status check(const element& value, std::size_t levels_left) {
 Result<element> parse_json(simdjson::dom::parser& parser, std::string_view text,
                            std::size_t max_depth) {
   if (text.empty())
-    return fail(Code::malformed, "the JSON text is empty");  // perhaps a null pointer
+    return fail(Code::malformed,
+                "the JSON text of the envelope, signature file or signed payload is empty; get it "
+                "again from whoever made it");  // perhaps a null pointer
   // Only newer versions of simdjson skip the mark, and all nodes must judge a text alike.
   if (text::without_bom(text).size() != text.size())
     return fail(Code::malformed, "the JSON begins with a byte-order mark");

@@ -227,7 +227,8 @@ Result<Batch> decode_batch(ByteView bytes) {
   QUORATE_TRY(const std::uint16_t count, in.count(max_per_batch, "a batch"));
   if (count == 0)
     return fail(Code::malformed,
-                "malformed batch of revoked certificates: a batch needs at least one certificate");
+                "malformed batch of revoked certificates: a batch needs at least one certificate; "
+                "it is damaged, or its sender is faulty or malicious");
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const ByteView read, in.blob(x509::serial_limit, "a serial"));
     QUORATE_TRY(const std::uint64_t until, in.u64("until"));

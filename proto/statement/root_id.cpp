@@ -31,8 +31,8 @@ Result<ssh::PublicKey> ed25519_root(const RootId& root_id) {
   const Result<ed25519::Point> point = ed25519::Point::parse(root_id);
   if (!point)
     return fail(Code::unknown_root,
-                "the root's public key is not known here, and its id is not an Ed25519 key: it is "
-                "an RSA root, or the id is wrong");
+                "an Ed25519 root is needed here, but the root's id is not an Ed25519 key: it is an "
+                "RSA root, or the id is wrong; choose an Ed25519 root");
   return ssh::PublicKey::of(*point);
 }
 

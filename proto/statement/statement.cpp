@@ -245,8 +245,8 @@ Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& roo
 
 Unexpected<Error> list_is_missing() {
   return fail(Code::field_not_allowed,
-              "the KRL or CRL can't be built from the request alone: it also takes the revocation "
-              "list that the request names");
+              "a KRL or CRL request can't be processed on its own, without the revocation list "
+              "that it names; KRLs and CRLs are made by `quorate revoke`");
 }
 
 std::string token_nonce(const Statement& statement) {

@@ -96,9 +96,9 @@ Status read_roots(JsonFields& fields, BundleContents& out) {
     const bool is_new =
         root.key ? keys.insert(root.key->blob()).second : issuers.insert(root.issuer).second;
     if (!is_new) {
-      return fail(Code::malformed,
-                  "the root " + root.name +
-                      " has the same key or issuer as another root of the trust bundle");
+      return fail(Code::malformed, "the root " + root.name +
+                                       " has the same key or issuer as another root of the trust "
+                                       "bundle; list each key and each OIDC issuer once");
     }
     out.roots.push_back(std::move(root));
   }

@@ -214,10 +214,13 @@ Result<ceremony::SignedTranscript> decode(const v1::Activate& message) {
       static_cast<int>(2 * ceremony::max_members)) {
     return fail(Code::too_large,
                 "the ceremony's transcript has too many messages for one step: at most " +
-                    std::to_string(2 * ceremony::max_members) + " are allowed");
+                    std::to_string(2 * ceremony::max_members) +
+                    " are allowed; the client or node that sent it is faulty or malicious");
   }
   if (message.proposal().size() > ceremony::largest_proposal)
-    return fail(Code::too_large, "a ceremony's proposal may have at most 32 KiB");
+    return fail(Code::too_large,
+                "the received ceremony proposal has more than 32 KiB, which no valid one has; its "
+                "sender is faulty or malicious");
   ceremony::SignedTranscript transcript;
   append(transcript.proposal, view(message.proposal()));
   QUORATE_TRY(transcript.hellos, decode(message.hellos()));

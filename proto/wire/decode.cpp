@@ -125,7 +125,8 @@ Status Walk::through_field(const Descriptor& type, const FieldDescriptor*& found
   std::uint32_t tag = 0;
   if (!input_.ReadVarint32(&tag))
     return fail(Code::malformed,
-                "malformed protobuf message: a field's tag is truncated or invalid");
+                "malformed protobuf message: a field's tag is truncated or invalid; the client or "
+                "node that sent it is faulty or malicious");
   found = type.FindFieldByNumber(static_cast<int>(tag >> 3U));
   if (found == nullptr) {
     return fail(Code::malformed, std::string(type.full_name()) + " has no field " +
@@ -155,7 +156,9 @@ Status Walk::through_value(const FieldDescriptor& field) {
   std::uint32_t length = 0;
   if (!input_.ReadVarint32(&length) ||
       length > static_cast<std::uint32_t>(input_.BytesUntilLimit())) {
-    return fail(Code::malformed, named(field) + " runs past the end of its message");
+    return fail(Code::malformed, named(field) +
+                                     " runs past the end of its protobuf message; the client or "
+                                     "node that sent it is faulty or malicious");
   }
   if (field.cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE) {
     QUORATE_INVARIANT(input_.Skip(static_cast<int>(length)));  // just seen to be there
@@ -226,12 +229,16 @@ bool fits_frame(const google::protobuf::Message& message) {
 
 Result<std::string> read_printable(const std::string& text, std::string_view subject) {
   if (is_printable(text)) return text;
-  return fail(Code::malformed, std::string(subject) + " is not printable ASCII");
+  return fail(Code::malformed, std::string(subject) +
+                                   " in the node's response is not printable ASCII; that node is "
+                                   "faulty or malicious, tell its operator");
 }
 
 Result<std::string> read_name(const std::string& text, std::string_view subject) {
   if (encoding::is_name(text)) return text;
-  return fail(Code::malformed, std::string(subject) + " is not a valid name");
+  return fail(Code::malformed, std::string(subject) +
+                                   " in the node's response is not a valid name; that node is "
+                                   "faulty or malicious, tell its operator");
 }
 
 Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view subject) {
@@ -240,8 +247,10 @@ Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view subje
 
 Status check_max(int count, std::size_t max_count, std::string_view subject) {
   if (static_cast<std::size_t>(count) <= max_count) return Done{};
-  return fail(Code::too_large, "the node's response lists more than " + std::to_string(max_count) +
-                                   " " + std::string(subject));
+  return fail(Code::too_large,
+              "the node's response lists more than " + std::to_string(max_count) + " " +
+                  std::string(subject) +
+                  "; that node is faulty or runs another release, tell its operator");
 }
 
 }  // namespace quorate::wire

@@ -18,13 +18,15 @@ using TextFields = RepeatedPtrField<std::string>;
 template <typename Item, typename Key>
 Status check_ascending(const std::vector<Item>& items, Key key, std::string_view subject) {
   if (std::ranges::adjacent_find(items, std::greater_equal{}, key) == items.end()) return Done{};
-  return fail(Code::malformed, "its " + std::string(subject) + " are not sorted");
+  return fail(Code::malformed, "the " + std::string(subject) +
+                                   " in the node's response are not sorted, or have duplicates; "
+                                   "that node is faulty or malicious, tell its operator");
 }
 
 Result<std::vector<std::string>> read_texts(const TextFields& texts, std::string_view subject) {
   std::vector<std::string> out;
   for (const std::string& text : texts) {
-    QUORATE_TRY(out.emplace_back(), read_printable(text, "one of its " + std::string(subject)));
+    QUORATE_TRY(out.emplace_back(), read_printable(text, "one of the " + std::string(subject)));
   }
   return out;
 }

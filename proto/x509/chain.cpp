@@ -32,7 +32,9 @@ Result<std::vector<ChainLink>> chain_links(const Chain& chain) {
   std::vector<ChainLink> links;
   for (const Bytes& der : chain.certificates) {
     if (!links.emplace_back(chain_link(der)))
-      return fail(Code::malformed, "a CA certificate in the root's chain is damaged");
+      return fail(Code::malformed,
+                  "OpenSSL can't parse a CA certificate in the root's chain; get the certificates "
+                  "again from the CA above the root, and publish them with `quorate root chain`");
   }
   return links;
 }

@@ -173,7 +173,10 @@ Status check_form(const IssuingCa& ca) {
                 "an issuing CA needs a common name that does not look like a host, as in `Example "
                 "Issuing 1`");
   }
-  if (ca.scope.empty()) return fail(Code::malformed, "an issuing CA needs a scope");
+  if (ca.scope.empty())
+    return fail(Code::malformed,
+                "an issuing CA needs a scope: name the domains and networks that it may issue for "
+                "with --scope");
   if (!has_server(ca.usages))
     return fail(Code::malformed, "an issuing CA must have the usage `server` or `both`");
   return check_form(ca.scope);

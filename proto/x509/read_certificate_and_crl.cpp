@@ -230,7 +230,9 @@ Status verify_signature(const ssh::PublicKey& root, ByteView to_be_signed, ByteV
 
 Result<Certificate> read_certificate(ByteView der) {
   if (der.size() > certificate_limit)
-    return fail(Code::too_large, "a certificate may have at most 64 KiB");
+    return fail(Code::too_large,
+                "the X.509 certificate being read has more than 64 KiB, the limit: it is damaged, "
+                "or not a certificate");
   const ErrorQueueEmptied errors;
   const auto read = decoded_certificate(der);
   if (!read) return fail(Code::malformed, "it is not an X.509 certificate, or is damaged");
