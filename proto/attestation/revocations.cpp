@@ -84,10 +84,11 @@ Result<StoredLists::Taken> StoredLists::take(const Envelope& envelope) {
       newest_, [&](const Envelope& known) { return known.payload == envelope.payload; });
   if (is_known) return Taken::known;
   if (newest_.size() >= of_one_number_limit) {
-    return fail(Code::field_not_allowed, "can't accept another revocation list with the number " +
-                                             std::to_string(list.number) + ": the limit is " +
-                                             std::to_string(of_one_number_limit) +
-                                             " different lists with the same number");
+    return fail(Code::field_not_allowed,
+                "can't accept another revocation list with the number " +
+                    std::to_string(list.number) + ": the limit is " +
+                    std::to_string(of_one_number_limit) +
+                    " different lists with the same number; `quorate revoke --renew` merges them");
   }
   list_ = list.list;
   number_ = list.number;

@@ -79,7 +79,8 @@ Unexpected<Error> TrustChain::is_split() const {
                                       to_hex(statement::bundle_hash(split_->first.payload)) +
                                       " and " +
                                       to_hex(statement::bundle_hash(split_->other.payload)) +
-                                      ": nothing that rests on this chain can be trusted");
+                                      ": nothing that rests on this chain can be trusted; keep "
+                                      "both, and ask their signers which is right");
 }
 
 KnownBundles TrustChain::known(std::uint64_t minimum) const {

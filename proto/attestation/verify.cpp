@@ -394,12 +394,15 @@ Status check_node(const Root& root, const SignedMessage& message, ByteView signa
   }
   QUORATE_CHECK(ledger::check(verdict, expected, ledger::Receipts::required));
   if (decided->decision != ledger::Decision::approve) {
-    return fail(Code::signature_invalid, "the node's verdict is not an approval");
+    return fail(Code::signature_invalid,
+                "the node's verdict is not an approval, so it does not count; the attestation's "
+                "maker is faulty or malicious");
   }
   const auto access = static_cast<std::uint8_t>(statement::Kind::access);
   if (decided->kind != access || decided->document != message.document()) {
     return fail(Code::message_differs,
-                "the node's verdict is about another statement than the one that it came with");
+                "the node's verdict is about another statement than the one that it came with, so "
+                "it does not count; the attestation's maker is faulty or malicious");
   }
   return Done{};
 }
@@ -461,7 +464,9 @@ class AttestationValidator {
 
   Status check_provider(const Root& root, ByteView signature) {
     if (tokens_ == nullptr) {
-      return fail(Code::provider_unavailable, "this verifier is not set up to validate ID tokens");
+      return fail(Code::provider_unavailable,
+                  "this verifier is not set up to validate ID tokens: the calling code gave it no "
+                  "token validator; this is a bug, please report it");
     }
     QUORATE_TRY(std::string subject,
                 tokens_->validate_token(

@@ -25,8 +25,10 @@ Result<RsaBody> read_rsa_body(const WrongPartial& evidence, const encoding::Sign
     return fail(Code::wrong_participants,
                 "the partial signature in the evidence is not from a member of the root");
   if (!encoding::verifies(sender->identity, body.label(), message.body, message.signature)) {
-    return fail(Code::signature_invalid,
-                "the partial signature or its proof is not signed by its sender");
+    return fail(
+        Code::signature_invalid,
+        "in the blame evidence, the partial signature or its proof is not signed by its sender; "
+        "the evidence is damaged or forged, and proves nothing against that member");
   }
   return body;
 }
@@ -340,7 +342,8 @@ Result<Culprit> find_culprit(const Proposal& proposal, const std::vector<Signed>
   const Member* accused = proposal.dealers().find(accusation.accused);
   if (complainant == nullptr || accused == nullptr) {
     return fail(Code::not_a_member,
-                "the complaint about a deal names a node that is not a member of the ceremony");
+                "the complaint about a deal names a node that is not a member of the ceremony; it "
+                "proves nothing against a member, and whoever submitted it is faulty or malicious");
   }
   if (!encoding::verifies(complainant->identity, complaint_label, complaint.body,
                           complaint.signature) ||
@@ -386,15 +389,17 @@ Result<Culprit> find_culprit(const Proposal& proposal, const std::vector<Signed>
 Result<Identifier> validate_equivocation(const Proposal& proposal, std::string_view label,
                                          const Signed& first, const Signed& second) {
   if (first.body == second.body)
-    return fail(Code::malformed,
-                "the two ceremony messages given as evidence of a conflict are identical");
+    return fail(
+        Code::malformed,
+        "the two ceremony messages given as evidence of a conflict are identical; they prove "
+        "nothing against a member, and whoever submitted them is faulty or malicious");
   // Complaints may be several, one for each dealer. A confirm names a transcript, which says
   // nothing of the ceremony by itself; two of them are told apart by auditors who hold both
   // transcripts.
   if (label != hello_label_of(proposal) && label != deal_label_of(proposal)) {
     return fail(Code::malformed,
                 "evidence that a member sent conflicting ceremony messages must be two hellos or "
-                "two deals");
+                "two deals; this is neither, so it proves nothing against the member");
   }
   const Id ceremony = id(proposal);
   if (!is_of(ceremony, first.body) || !is_of(ceremony, second.body)) {

@@ -30,7 +30,8 @@ Status read_members(encoding::Reader& reader, EpochRecord& record) {
         record.members.members.empty() || record.members.members.back().index < index;
     if (!ascending || !identities.insert(identity).second) {
       return fail(Code::malformed,
-                  "malformed epoch record: the record's members are not ascending and unique");
+                  "malformed epoch record: the record's members are not ascending and unique; the "
+                  "node or file that supplied this root's record is faulty");
     }
     record.members.members.push_back({index, identity});
   }
@@ -58,7 +59,9 @@ Result<Bytes> read_number(encoding::Reader& reader, std::string_view field) {
   QUORATE_TRY(const ByteView number, reader.blob(largest_modulus, field));
   if (number.empty() || number.front() == 0)
     return fail(Code::malformed,
-                std::string(field) + " of the RSA key is zero, or has a leading zero");
+                std::string(field) +
+                    " of the RSA key is zero, or has a leading zero, in a root's record or a "
+                    "ceremony message; that data is damaged, or its sender is faulty or malicious");
   return Bytes(number.begin(), number.end());
 }
 
@@ -205,16 +208,17 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
 
   // Callers rely on it: a root of any other purpose than these and x509-ca has an Ed25519 key.
   if (version == 3 && (!is_rsa || !statement::allows_rsa_without_constraints(record.purpose)))
-    return fail(
-        Code::malformed,
-        "malformed epoch record: a record of version 3 must describe an RSA root for OpenPGP "
-        "or cosign");
+    return fail(Code::malformed,
+                "malformed epoch record: a record of version 3 must describe an RSA root for "
+                "OpenPGP or cosign; the node or file that supplied this root's record is faulty, "
+                "or from a newer release");
   if (version == 2) {
     QUORATE_TRY(const ByteView terms, reader.blob(largest_terms, "terms"));
     if (record.purpose != x509::root_purpose || !x509::decode_terms(terms))
       return fail(Code::malformed,
                   "malformed epoch record: a record of version 2 must have the purpose x509-ca and "
-                  "valid X.509 options");
+                  "valid X.509 options; the node or file that supplied this root's record is "
+                  "faulty, or from a newer release");
     append(record.terms, terms);
   }
   QUORATE_TRY(record.transcript, reader.array<32>("transcript"));
@@ -254,8 +258,10 @@ Status check_rsa_members(const MemberSet& member_set) {
   const std::size_t count = member_set.members.size();
   if (count > 0 && count <= rsa::max_members && member_set.members.back().index.number() == count)
     return Done{};
-  return fail(Code::limits,
-              "an RSA root may have at most 32 members, numbered from 1 without a gap");
+  return fail(
+      Code::limits,
+      "an RSA root may have at most 32 members, numbered from 1 without a gap; choose at most 32 "
+      "nodes (the client numbers them, so a gap means that the proposer's client is faulty)");
 }
 
 void write_rsa_key(encoding::Writer& writer, const RsaKey& key) {

@@ -25,8 +25,9 @@ Result<std::set<Bytes>> read_ascending(encoding::Reader& in, std::size_t max_cou
     QUORATE_TRY(const ByteView read, in.blob(largest_item, field));
     Bytes item(read.begin(), read.end());
     if (i > 0 && text_of(item) <= text_of(*items.rbegin()))
-      return fail(Code::malformed, "the hand-over note's " + std::string(field) +
-                                       " must be sorted, without duplicates");
+      return fail(Code::malformed,
+                  "the hand-over note's " + std::string(field) +
+                      " must be sorted, without duplicates; its sender is faulty or malicious");
     items.insert(std::move(item));
   }
   return items;
@@ -87,7 +88,9 @@ Result<Published> read_published(encoding::Reader& in) {
 
 Result<HandoverNames> read_names(encoding::Reader& in) {
   if (in.left() >= largest_part_of_names)
-    return fail(Code::too_large, "a part of the hand-over has more than 768 KiB of released names");
+    return fail(Code::too_large,
+                "a part of the hand-over has more than 768 KiB of released names; nodes split "
+                "longer lists into parts, so its sender is faulty or malicious");
   // Above what any release has. A longer one could grow when it is merged, and then no honest
   // member could hand it on.
   constexpr std::size_t max_name_length = 1024;
@@ -100,7 +103,8 @@ Result<HandoverNames> read_names(encoding::Reader& in) {
     QUORATE_TRY(const std::uint64_t since_s, in.u64("since"));
     if (since_s > INT64_MAX)
       return fail(Code::malformed,
-                  "a released name in the hand-over has a timestamp that is out of range");
+                  "a released name in the hand-over has a timestamp that is out of range; no wrong "
+                  "clock explains that, so its sender is faulty or malicious");
     if (i > 0 && text_of(name) <= names.back().name)
       return fail(Code::malformed,
                   "the released names in the hand-over must be sorted, without duplicates");

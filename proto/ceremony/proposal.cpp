@@ -229,7 +229,8 @@ Status check_epoch(const Proposal& proposal) {
   if (epoch == 0 || (epoch > proposal.not_before && !follows_closely)) {
     return fail(Code::limits,
                 "invalid ceremony proposal: the new epoch must be at least 1 and not above the "
-                "proposal's start in Unix seconds (not_before)");
+                "proposal's start in Unix seconds (not_before); the client chooses it, so check "
+                "the proposer's clock and propose again");
   }
   return Done{};
 }

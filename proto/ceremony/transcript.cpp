@@ -368,7 +368,9 @@ Bytes encode(const SignedTranscript& transcript) {
 
 Result<SignedTranscript> decode_signed_transcript(ByteView bytes) {
   if (bytes.size() > certificate_limit) {
-    return fail(Code::too_large, "a ceremony's signed transcript may have at most 2 MiB");
+    return fail(Code::too_large,
+                "a ceremony's signed transcript may have at most 2 MiB; this one is larger, so it "
+                "is damaged, or its sender is faulty or malicious");
   }
   encoding::Reader in(bytes);
   QUORATE_TRY(const ByteView proposal, in.blob(body_limit, "proposal"));

@@ -25,8 +25,10 @@ Result<std::vector<VerifiedChange>> ChangeSet::verify(const Pack& pack) const {
     if (changes_.contains(id) || !seen.insert(id).second) continue;
     if (!ed25519::verifies_for(root_, statement::pae(change_type, change.payload),
                                change.signature))
-      return fail(Code::signature_invalid,
-                  "a received change to people and policy is not signed by its root");
+      return fail(
+          Code::signature_invalid,
+          "a received change to people and policy is not signed by its root, so none of its pack "
+          "is applied; the pack is damaged or forged, and its source can't be trusted");
     QUORATE_TRY(Entries entries, decode(change.payload));
     verified.push_back({id, change, std::move(entries)});
   }

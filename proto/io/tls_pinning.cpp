@@ -93,7 +93,10 @@ Status set_up(SSL_CTX* tls, TlsRole role, const ed25519::SigningKey& identity) {
 }
 
 Unexpected<Error> openssl_failed(std::string_view doing) {
-  return fail(Code::internal, "OpenSSL failed at " + std::string(doing));
+  return fail(
+      Code::internal,
+      "OpenSSL failed at " + std::string(doing) +
+          " for TLS; check that this system's OpenSSL allows Ed25519 (openssl.cnf, FIPS mode)");
 }
 
 }  // namespace
@@ -105,7 +108,10 @@ TlsContext::TlsContext(TlsRole role, const ed25519::Point& identity, SSL_CTX* ow
 
 Result<TlsContext> TlsContext::make(TlsRole role, const ed25519::SigningKey& identity) {
   SSL_CTX* const tls = SSL_CTX_new(TLS_method());
-  if (tls == nullptr) return fail(Code::internal, "OpenSSL failed to make a TLS context");
+  if (tls == nullptr)
+    return fail(Code::internal,
+                "OpenSSL failed to make a TLS context; check this system's OpenSSL configuration "
+                "(openssl.cnf, OPENSSL_CONF) and free memory");
   TlsContext context(role, identity.public_key(), tls);
   QUORATE_CHECK(set_up(tls, role, identity));
   return context;

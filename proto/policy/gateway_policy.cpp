@@ -174,7 +174,10 @@ class GatewayPolicyWriter {
     // provider.
     issuer_ = others_.contains("issuer login") ? name_ : "login";
     if (others_.contains("issuer " + issuer_))
-      return fail(Code::usage, "the policy has another issuer " + issuer_ + " already");
+      return fail(Code::usage,
+                  "the policy has another issuer " + issuer_ +
+                      " already, for a different provider; a new issuer is named after the "
+                      "gateway, so give `quorate-gateway init` another --name");
     QUORATE_TRY(
         out_.issuer,
         issuer_section(issuer_,

@@ -48,7 +48,8 @@ bool SelfSignature::is_plain() const {
 Status check_form(const SelfSignature& self) {
   if (self.is_primary && self.user_id.empty())
     return fail(Code::malformed,
-                "invalid OpenPGP self-signature: it is marked as primary, but has no user id");
+                "invalid OpenPGP self-signature: it is marked as primary, but has no user id; the "
+                "client that built this signing request is faulty or malicious");
   if (self.revoked > Revoked::retired)
     return fail(Code::malformed,
                 "invalid OpenPGP self-signature: there is no such reason for a revocation; the "
@@ -121,10 +122,12 @@ Packets Certificate::packets() const {
 
 Status Certificate::check_created(std::uint64_t created) const {
   if (created == key.created) return Done{};
-  return fail(Code::field_not_allowed,
-              "created: another creation time would change the OpenPGP key, and the root keeps its "
-              "fingerprint " +
-                  key.name());
+  return fail(
+      Code::field_not_allowed,
+      "created: another creation time would change the OpenPGP key, and the root keeps its "
+      "fingerprint " +
+          key.name() +
+          "; the time comes from an imported root's public key file, so use the original file");
 }
 
 Status Certificate::check_fits(const SelfSignature& self) const {
@@ -145,10 +148,13 @@ Status Certificate::merge(const Certificate& other) {
 
 Result<Certificate> verify_certificate(ByteView bytes, const ssh::PublicKey& root) {
   if (bytes.size() > certificate_limit)
-    return fail(Code::too_large, "a root's OpenPGP certificate may have at most 64 KiB");
-  const auto foreign = fail(Code::malformed,
-                            "the stored or received OpenPGP certificate is not one that `quorate "
-                            "root certify` made for this root");
+    return fail(Code::too_large,
+                "a root's OpenPGP certificate may have at most 64 KiB; nodes accept no larger one, "
+                "so the node that sent or stored this copy is faulty or malicious");
+  const auto foreign = fail(
+      Code::malformed,
+      "the stored or received OpenPGP certificate is not one that `quorate root certify` made for "
+      "this root; that copy is damaged or forged, so check the node or client that it came from");
   QUORATE_TRY(const Packets packets, parse_packets(bytes));
   const std::optional<Key> key = packets.size() < 2 ? std::nullopt : key_in(packets.front());
   if (!key || key->root != root) return foreign;
@@ -187,7 +193,8 @@ Result<KeyringEntry> KeyringEntry::find(std::string_view file, const ssh::Public
     });
     return entry;
   }
-  return fail(Code::malformed, "the root's public key is not in it");
+  return fail(Code::malformed,
+              "the root's public key is not in it: this OpenPGP file holds other keys, or none");
 }
 
 std::string KeyringEntry::user_id() const {

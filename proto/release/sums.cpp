@@ -55,7 +55,8 @@ std::optional<HashFunction> function_of(const SumsLine& line) {
 
 Result<std::string> listed_name(std::string_view written) {
   const auto line_error = [&](const std::string& reason) {
-    return fail(Code::malformed, "the name `" + printable(written.substr(0, 255)) + "` " + reason);
+    return fail(Code::malformed, "the checksum list's file name `" +
+                                     printable(written.substr(0, 255)) + "` " + reason);
   };
   if (!utf8::is_printable(written)) return line_error("must be UTF-8 without hidden characters");
   if (written.find('\\') != std::string_view::npos)
