@@ -39,7 +39,8 @@ Result<changes::RootId> root_to_follow(const std::vector<EpochRecord>& roots,
   for (const EpochRecord& other : roots) {
     if (const Status governs = changes::check_governs(*root, other); !governs)
       return fail(Code::usage, governs.error().message + "; reshare " + root->root +
-                                   " to the same members and threshold first");
+                                   " to the same members and threshold as " + other.root +
+                                   " first");
   }
   return root->root_id();
 }

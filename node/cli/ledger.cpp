@@ -96,7 +96,9 @@ Result<int> verify_ledger(const Arguments& arguments) {
         "SELECT name FROM sqlite_master, pragma_quick_check(name) WHERE type = 'table'"
         " AND name NOT IN ('live_new', 'live_pack') AND quick_check <> 'ok' LIMIT 1";
     QUORATE_TRY(const auto table, database.value<std::string>(find_damage));
-    if (table) return fail(Code::io, "node.db is damaged in its table " + printable(*table));
+    if (table)
+      return fail(Code::io, "node.db is damaged in its table " + printable(*table) +
+                                "; replace the node, and never restore node.db from a backup");
   }
   QUORATE_TRY(const ledger::Tree tree, ledger->tree());
   const std::string root = to_hex(tree.root);

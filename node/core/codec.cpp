@@ -43,7 +43,8 @@ Status check_count(int count, int max_count, std::string_view label) {
   if (count <= max_count) return Done{};
   return fail(Code::too_large, std::to_string(count) + " " + std::string(label) +
                                    " in the request, but a node accepts at most " +
-                                   std::to_string(max_count));
+                                   std::to_string(max_count) +
+                                   "; the client is faulty, or is of a newer release");
 }
 
 std::vector<Bytes> list(const google::protobuf::RepeatedPtrField<std::string>& fields) {

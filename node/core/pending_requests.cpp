@@ -172,7 +172,9 @@ Answered<Done> PendingRequests::take_pending(const Point& client, statement::Req
   if (!brought_requests_.count(client.bytes(), limits::requests_brought_per_minute, ticks(now)))
     return limits::too_often("submits requests");
   if (statement::has_acme(submitted))
-    return refuse(Code::evidence_malformed, "an ACME order can't be queued for approval");
+    return refuse(Code::evidence_malformed,
+                  "an ACME order can't be queued for approval, and no ACME profile asks for any; "
+                  "the client is faulty or malicious");
   QUORATE_TRY(const statement::Statement stmt, statement::parse(submitted.statement));
   const std::vector<statement::Evidence> own_evidence = submitted.evidence;
   const StoredRequest* before = inbox_.find(statement::request_id(submitted.statement));
@@ -195,7 +197,8 @@ Answered<Done> PendingRequests::take_pending(const Point& client, statement::Req
     return Unexpected(evaluation.refused().refusal);
   if (evaluation.claim)
     return refuse(Code::evidence_malformed,
-                  "the claim of an invitation can't be queued for approval");
+                  "the claim of an invitation can't be queued for approval; a client must send it "
+                  "for signing directly");
   // A change is exempt: it is bound to its proposer's key, whose name here may have changed.
   if (before != nullptr && before->requester != evaluation.requester->person &&
       stmt.kind != statement::Kind::change)

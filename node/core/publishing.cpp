@@ -83,7 +83,9 @@ Answered<Published> Publishing::answer(const Point& client, const Publish& call,
 Status Publishing::check_in_force(const changes::Query& query) const {
   const changes::SignedChange* const change = in_force_.changes()->find(query.id);
   if (change == nullptr)
-    return fail(Code::field_not_allowed, "it does not hold that change of people or policy");
+    return fail(Code::field_not_allowed,
+                "it does not hold that change of people or policy: the change has not reached this "
+                "node yet");
   QUORATE_TRY(const changes::Entries entries, changes::decode(change->payload));
   const auto& problems = in_force_.merged()->problems();
   const std::set<std::string> names(query.names.begin(), query.names.end());

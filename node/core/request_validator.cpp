@@ -311,7 +311,8 @@ Status RequestValidator::identify_subscriber(RequestEvaluation& evaluation, cons
     evaluation.wait_s = busy_wait_s;
     return fail(Code::busy,
                 "this client sent too many ACME validation results to verify; the limit is " +
-                    std::to_string(config_.limits.results_per_minute) + " a minute");
+                    std::to_string(config_.limits.results_per_minute) +
+                    " a minute (`sightings_a_minute` in node.toml)");
   }
   QUORATE_CHECK(check_own_stamp(evidence.order, self_));
   // The order's expiry needs its own check. The statement's time has been checked, but the

@@ -12,7 +12,8 @@ constexpr std::uint64_t chain_row = 0;
 constexpr std::uint64_t changes_per_page = 256;
 
 Unexpected<Error> damaged_changes(const std::string& reason) {
-  return fail(Code::io, "the stored changes of people and policy are damaged: " + reason);
+  return fail(Code::io, "the stored changes of people and policy are damaged: " + reason +
+                            "; replace the node, and never restore its database from a backup");
 }
 
 }  // namespace

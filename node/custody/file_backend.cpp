@@ -181,7 +181,10 @@ class FileBackend final : public Backend {
     QUORATE_TRY(const SecretBytes<32> opened, open_key(key));
     std::optional<DataKey> data_key = unbox(opened, wrapped, aad);
     if (!data_key)
-      return fail(Code::blob_damaged, "sealed data is damaged: the wrapped data key has changed");
+      return fail(
+          Code::blob_damaged,
+          "sealed data is damaged: the wrapped data key has changed; never restore a node from a "
+          "backup: run `quorate root repair` for a share, or replace a node that can't start");
     return *std::move(data_key);
   }
 
@@ -232,7 +235,9 @@ class FileBackend final : public Backend {
     std::error_code ignored;  // An inaccessible folder counts as missing.
     if (std::filesystem::is_directory(keys_path(directory_), ignored)) return Done{};
     return fail(Code::token_absent,
-                "the folder " + keys_path(directory_).string() + " is gone: put it back");
+                "the folder " + keys_path(directory_).string() +
+                    " is gone: put it back if it was moved or unmounted. If it is lost, replace "
+                    "the node; never restore it from a backup");
   }
 
   Result<Bytes> read(const KeyId& key) const {
@@ -247,9 +252,9 @@ class FileBackend final : public Backend {
       auto opened = unbox(passphrase_key_, bytes.subspan(4), key_file_aad(key));
       if (opened) return *std::move(opened);
     }
-    return fail(Code::key_missing,
-                "the key file " + key_path(directory_, key).string() +
-                    " is damaged; if the node can't work without it, replace the node");
+    return fail(Code::key_missing, "the key file " + key_path(directory_, key).string() +
+                                       " is damaged; never restore it from a backup: if the node "
+                                       "can't work without it, replace the node");
   }
 
   path directory_;
@@ -336,7 +341,9 @@ Status remove_unfinished(const path& target) {
 Result<Bytes> read_file(const path& source, std::size_t limit) {
   const OpenFile file(::open(source.c_str(), O_RDONLY | O_CLOEXEC));
   if (file.number() < 0) {
-    if (errno == ENOENT) return fail(Code::key_missing, "there is no " + source.string());
+    if (errno == ENOENT)
+      return fail(Code::key_missing, "there is no " + source.string() +
+                                         " (never restore a node's key files from a backup)");
     return cannot("open", source);
   }
   Bytes content(limit + 1);
@@ -348,8 +355,10 @@ Result<Bytes> read_file(const path& source, std::size_t limit) {
     size += static_cast<std::size_t>(bytes_read);
   }
   if (size > limit)
-    return fail(Code::io, source.string() + " is too large for a key custody file: the limit is " +
-                              std::to_string(limit) + " bytes");
+    return fail(Code::io,
+                source.string() + " is too large for a key custody file: the limit is " +
+                    std::to_string(limit) +
+                    " bytes. If it is damaged, replace the node; never restore it from a backup");
   content.resize(size);
   return content;
 }

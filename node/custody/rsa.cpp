@@ -160,9 +160,10 @@ Result<RsaDraft> Custody::rsa_accept(const RsaDeal& deal) {
 Result<rsa::Share> Custody::open_for_dealing(const RsaShareRef& share) {
   QUORATE_TRY(const GuardedMemory opened, open_rsa_share(share));
   if (is_resident_mark(opened))
-    return fail(
-        Code::key_not_allowed,
-        "this node's RSA share is stored inside its token, which can neither refresh nor deal it");
+    return fail(Code::key_not_allowed,
+                "this node's RSA share is stored inside its token, which can neither refresh nor "
+                "deal it; a reshare or repair needs a threshold of members with sealed shares, or "
+                "else make a new root");
   return read_share(share, opened);
 }
 

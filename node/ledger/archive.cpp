@@ -15,7 +15,8 @@ constexpr std::int64_t max_segments = std::int64_t{1} << 40;
 
 Unexpected<Error> table_changed() {
   return fail(Code::ledger_rewritten,
-              "this node's ledger was rewritten: its list of archived segments was changed");
+              "this node's ledger was rewritten: its list of archived segments was changed; keep "
+              "its database as evidence and replace the node, never restore it from a backup");
 }
 
 // Rows of `fact`, each a u64.

@@ -56,10 +56,12 @@ Result<Cosigner::Answer> Cosigner::cosign(const CosignInput& incoming,
   if (before) {
     const Checkpoint& then = before->checkpoint;
     if (then.origin != now.origin) {
-      return fail(Code::message_differs,
-                  "can't cosign the checkpoint of " + now.origin +
-                      ": this node cosigned earlier ones of the same node key under the name " +
-                      then.origin);
+      return fail(
+          Code::message_differs,
+          "can't cosign the checkpoint of " + now.origin +
+              ": this node cosigned earlier ones of the same node key under the name " +
+              then.origin +
+              "; that node must go back to that name, or be replaced by one with a new key");
     }
     answer.size = then.tree.size;
     if (now.tree.size < then.tree.size) {

@@ -105,7 +105,9 @@ Status write_serials_back(store::Store& store, ledger::Ledger& ledger) {
     if (verdict == nullptr) {
       return fail(Code::ledger_rewritten,
                   "the node's database is damaged: a stored serial names leaf " +
-                      std::to_string(live.integer(0)) + ", which is not a verdict");
+                      std::to_string(live.integer(0)) +
+                      ", which is not a verdict; keep the database as evidence and replace the "
+                      "node, never restore it from a backup");
     }
     QUORATE_TRY(const auto root_id, sql::exactly<32>(live.view(1)));
     QUORATE_CHECK(
@@ -119,7 +121,8 @@ Status check_has_no_batch(sql::Database& database) {
   return fail(
       Code::usage,
       "this node's revocation lists name batches, and an older release would sign CRLs without the "
-      "certificates in them. The database can't be downgraded while it holds a batch");
+      "certificates in them. The database can't be downgraded while it holds a batch; stay on this "
+      "release");
 }
 
 }  // namespace

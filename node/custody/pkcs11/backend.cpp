@@ -112,7 +112,9 @@ class TokenBackend final : public Backend, private ResidentShares {
   Result<DataKey> unwrap(const KeyId& key, ByteView wrapped, ByteView aad) override {
     if (!is_wrapped_size(sealing().wrap_variant, wrapped.size())) {
       return fail(Code::blob_damaged,
-                  "sealed data is damaged: the wrapped data key has a wrong length");
+                  "sealed data is damaged: the wrapped data key has a wrong length; never restore "
+                  "a node from a backup: run `quorate root repair` for a share, or replace a node "
+                  "that can't start");
     }
     return run<DataKey>(
         [this_engine = engine_.get(), key, wrapped = Bytes(wrapped.begin(), wrapped.end()),

@@ -142,7 +142,8 @@ Result<Sealing> decode_sealing(ByteView bytes) {
   Result<Sealing> sealing = read_sealing(Reader(bytes));
   if (!sealing)
     return fail(Code::io,
-                "can't read the PKCS#11 token's sealing parameters from the node's database: " +
+                "the PKCS#11 token's sealing parameters in the node's database are damaged "
+                "(replace the node), or are from a newer release (run that one): " +
                     sealing.error().message);
   return sealing;
 }

@@ -62,8 +62,10 @@ Result<Bytes> SessionWrapper::wrap(const KeyId&, const DataKey& data_key, ByteVi
 
 Result<DataKey> SessionWrapper::unwrap(const KeyId&, ByteView wrapped, ByteView aad) {
   if (!is_wrapped_size(wrap_variant_, wrapped.size()))
-    return fail(Code::blob_damaged,
-                "sealed data is damaged: the wrapped data key has a wrong length");
+    return fail(
+        Code::blob_damaged,
+        "sealed data is damaged: the wrapped data key has a wrong length; never restore a node "
+        "from a backup: run `quorate root repair` for a share, or replace a node that can't start");
   Answer<DataKey> data_key = session_.unwrap(key_, wrapped, aad);
   if (!data_key) return Unexpected(error_of(data_key.error()));
   return *std::move(data_key);

@@ -94,7 +94,9 @@ Status run(const std::vector<const char*>& arguments, const std::string& variabl
                     "; install SoftHSM (Debian: softhsm2), or try Quorate out with --custody file");
   }
   if (os::wait_for(child) != 0) {
-    return fail(Code::tool_failed, program + " could not make the token");
+    return fail(
+        Code::tool_failed,
+        program + " could not make the SoftHSM token; its own error output, above, says why");
   }
   return Done{};
 }
