@@ -13,6 +13,7 @@
 #include "crypto/base/hex.h"
 #include "proto/attestation/policy.h"
 #include "proto/encoding/sha256.h"
+#include "proto/statement/statement.h"
 #include "proto/status/root_lifecycle.h"
 #include "proto/x509/encode_certificate_and_crl.h"
 #include "proto/x509/key.h"
@@ -258,7 +259,7 @@ std::string format_root(const Client& client, const EpochRecord& record) {
     add("reshares", *left == 0 ? "none left" : "at least " + std::to_string(*left) + " left");
   add("public key", ssh_line(record));
   add("fingerprint", record.public_key().fingerprint());
-  if (record.purpose == "access") add("keyid", dsse_keyid(record));
+  if (fits_purpose(statement::Kind::access, record.purpose)) add("keyid", dsse_keyid(record));
   add("transcript", to_hex(record.transcript));
   if (const auto entry = openpgp_key(client, record)) add("openpgp", entry->key().name());
   if (const auto terms = x509::decode_terms(record.terms)) {
@@ -293,7 +294,7 @@ Json json_of(const Client& client, const EpochRecord& record) {
                {"ssh", ssh_line(record)},
                {"fingerprint", record.public_key().fingerprint()},
                {"transcript", to_hex(record.transcript)}};
-  if (record.purpose == "access") json["keyid"] = dsse_keyid(record);
+  if (fits_purpose(statement::Kind::access, record.purpose)) json["keyid"] = dsse_keyid(record);
   if (const auto left = status::reshares_left(record)) json["reshares_left"] = *left;
   if (const auto entry = openpgp_key(client, record))
     json["openpgp_fingerprint"] = entry->key().name();

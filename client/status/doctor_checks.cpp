@@ -9,6 +9,7 @@
 #include "platform/text/strings.h"
 #include "proto/ceremony/format.h"
 #include "proto/encoding/layout.h"
+#include "proto/statement/statement.h"
 #include "proto/status/overview.h"
 #include "proto/wire/cards.h"
 
@@ -729,7 +730,8 @@ void check_lists(const Facts& facts, Checks& out) {
          "the trust bundle lasts until " + ceremony::format_minute(newest.bundle_expires)});
   }
   const bool can_revoke = std::ranges::any_of(report.roots, [](const RootStatus& root) {
-    return root.lifecycle.is_in_use() && root.record.purpose == "revocation";
+    return root.lifecycle.is_in_use() &&
+           fits_purpose(statement::Kind::revocation, root.record.purpose);
   });
   if (can_revoke && newest.lists.empty()) {
     out.push_back(

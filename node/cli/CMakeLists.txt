@@ -6,7 +6,7 @@ quorate_module(node/cli
          quorate::proto_wire
   PRIVATE quorate::node_core quorate::node_custody quorate::node_custody_pkcs11 quorate::node_ledger quorate::node_policy
           quorate::node_replication quorate::node_revocation quorate::platform_cli quorate::platform_net quorate::platform_sql
-          quorate::platform_text quorate::proto_ceremony quorate::proto_encoding quorate::proto_io quorate::proto_ledger
+          quorate::platform_text quorate::proto_ceremony quorate::proto_encoding quorate::proto_statement quorate::proto_io quorate::proto_ledger
           quorate::proto_changes quorate::proto_oidc quorate::proto_ssh quorate::proto_status nlohmann_json::nlohmann_json Boost::headers
           sodium)
 

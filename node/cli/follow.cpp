@@ -16,6 +16,7 @@
 #include "node/setup/people.h"
 #include "platform/text/strings.h"
 #include "proto/changes/governing.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::node {
 namespace {
@@ -31,7 +32,7 @@ Result<changes::RootId> root_to_follow(const std::vector<EpochRecord>& roots,
   const auto root = std::ranges::find_if(roots, [&](const EpochRecord& candidate) {
     return id ? candidate.root_id() == *id : candidate.root == typed;
   });
-  if (root == roots.end() || root->purpose != "bundle")
+  if (root == roots.end() || !fits_purpose(statement::Kind::bundle, root->purpose))
     return fail(Code::usage,
                 "this node has no root `" + printable_lines(typed) +
                     "` with the purpose bundle. Name one with --root; if it has that root and was "
@@ -72,7 +73,7 @@ std::string format_authorities(const setup::Folder& files, const std::vector<Epo
         .push_back(name);
   std::vector<std::string> list_roots;
   for (const EpochRecord& root : roots) {
-    if (root.purpose == "revocation") list_roots.push_back(root.root);
+    if (fits_purpose(statement::Kind::revocation, root.purpose)) list_roots.push_back(root.root);
   }
   return files.config.name +
          " will apply every change of people and policy that this root signs, for all of its "

@@ -149,7 +149,8 @@ Status check_quorum_of_one(const Proposal& proposal) {
                 "the key that is imported is the identity key of a member; a node's identity key "
                 "can't become a root");
   }
-  if (proposal.purpose == "bundle" || proposal.purpose == "revocation") {
+  if (fits_purpose(statement::Kind::bundle, proposal.purpose) ||
+      fits_purpose(statement::Kind::revocation, proposal.purpose)) {
     return fail(Code::limits, "a root of purpose " + proposal.purpose +
                                   " can't be imported: whoever"
                                   " kept its key could stop every gateway; create a new one");

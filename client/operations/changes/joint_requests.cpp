@@ -9,6 +9,7 @@
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 #include "proto/changes/governing.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::operations {
 namespace {
@@ -302,7 +303,8 @@ CommandResult<Done> approve_all(Client& client, const ApprovalParams& params,
   QUORATE_TRY(const std::vector<WaitingRequest> requests,
               fetch_all_waiting(client, [&](const auto& root, signing::PendingSummary summary) {
                 // Whoever had a list signed may withhold it.
-                if (root.purpose == "revocation" && summary.state == wire::PendingState::signed_)
+                if (fits_purpose(statement::Kind::revocation, root.purpose) &&
+                    summary.state == wire::PendingState::signed_)
                   summary.state = wire::PendingState::ready;
                 return waits_for(me, summary);
               }));

@@ -11,6 +11,7 @@
 #include "crypto/base/hex.h"
 #include "platform/text/display.h"
 #include "proto/statement/release.h"
+#include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::operations {
@@ -164,7 +165,8 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
     return finish_revocation(client, record, statement, signature, params.credentials);
   Signed result{record, statement, signature, target};
   if (has_holder) return write_x509(client, std::move(result), params.overwrite());
-  if (purpose(kind) == "revocation" || kind == Kind::bundle || (is_crl(kind) && !output))
+  if (purpose(kind) == purpose(Kind::revocation) || kind == Kind::bundle ||
+      (is_crl(kind) && !output))
     return store_trust(client, std::move(result));
   const auto* certificate = std::get_if<statement::SshCertificate>(&statement.body);
   result.artifact =

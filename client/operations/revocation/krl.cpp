@@ -75,7 +75,8 @@ CommandResult<ssh::PublicKey> krl_signer(const ClientOptions& options,
     return *root->key;
   }
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, home::KnownRoots(home).list());
-  const auto root = std::ranges::find(roots, "revocation", &ceremony::EpochRecord::purpose);
+  const auto root = std::ranges::find(roots, purpose(statement::Kind::revocation),
+                                      &ceremony::EpochRecord::purpose);
   if (root != roots.end()) return root->public_key();
   return usage("this client does not know which root must have signed the KRL",
                "pass --signer with the key that `quorate root show revocations --format ssh` "

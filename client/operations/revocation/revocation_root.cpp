@@ -9,16 +9,17 @@
 #include "client/operations/trust/follow_trust.h"
 #include "client/operations/trust/propose_bundle.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/statement/statement.h"
 #include "proto/x509/encode_certificate_and_crl.h"
 
 namespace quorate::operations {
 namespace {
 
-constexpr std::string_view list_purpose = "revocation";
-
 CommandResult<std::vector<ceremony::EpochRecord>> revocation_roots(const Client& client) {
   QUORATE_TRY(std::vector<ceremony::EpochRecord> roots, client.known_roots().list());
-  std::erase_if(roots, [](const auto& record) { return record.purpose != list_purpose; });
+  std::erase_if(roots, [](const auto& record) {
+    return !fits_purpose(statement::Kind::revocation, record.purpose);
+  });
   return roots;
 }
 
@@ -56,7 +57,10 @@ CommandResult<ceremony::EpochRecord> choose_list_root(
   if (roots.empty()) {
     if (auto hidden = all_roots_hidden(answers)) return Unexpected(*std::move(hidden));
     QUORATE_CHECK(client.check_roster_has(
-        [](const auto& record) { return record.purpose == list_purpose; }, answers));
+        [](const auto& record) {
+          return fits_purpose(statement::Kind::revocation, record.purpose);
+        },
+        answers));
     return usage("there is no root that signs revocation lists",
                  "`quorate root create revocations --purpose revocation --help` shows how to make "
                  "one; the nodes' policies need a profile for it (" +
@@ -83,7 +87,7 @@ CommandResult<home::TrustStore> with_newest_bundle(
   const bool has_choice =
       list_roots > 1 || std::ranges::any_of(answers, [](const rpc::NodeDescription& response) {
         const auto signs_lists = [](const rpc::DescribedRoot& root) {
-          return root.record.purpose == list_purpose;
+          return fits_purpose(statement::Kind::revocation, root.record.purpose);
         };
         return response.description &&
                std::ranges::count_if(response.description->roots, signs_lists) > 1;
@@ -99,7 +103,7 @@ CommandResult<home::TrustStore> with_newest_bundle(
 
 CommandResult<Done> follow_revocation_root(home::TrustStore& stored_trust,
                                            const ceremony::EpochRecord& record) {
-  if (record.purpose != list_purpose) {
+  if (!fits_purpose(statement::Kind::revocation, record.purpose)) {
     return usage("the root " + record.root + " has the purpose " + record.purpose +
                      ", but revocation lists need a root with the purpose revocation",
                  "`quorate root list` shows the roots and their purposes");

@@ -10,6 +10,7 @@
 #include "platform/text/display.h"
 #include "platform/text/utf8.h"
 #include "proto/ssh/armour.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::operations {
 namespace {
@@ -240,12 +241,13 @@ CommandResult<Done> check_dealer(const Dealer& dealer, const ceremony::Proposal&
 // People who trust the key expect it to sign the same kind of thing as before. And a minisign root
 // signs any 64 bytes, which OpenPGP would accept as the hash of any document.
 CommandResult<Done> check_key_purpose(const std::string& purpose, const std::string& format) {
-  if ((purpose == "minisign") != (format == "minisign"))
+  if (fits_purpose(statement::Kind::minisign, purpose) != (format == "minisign"))
     return usage(
         "only keys of minisign can have the purpose minisign, and they can have no other purpose",
         "give a minisign key --purpose minisign; for any other combination, make a new root with "
         "`quorate root create`");
-  if (format == "Nix" && purpose != "nix") return usage("a Nix key needs --purpose nix");
+  if (format == "Nix" && !fits_purpose(statement::Kind::nix, purpose))
+    return usage("a Nix key needs --purpose nix");
   if (format == "OpenPGP" && !fits_purpose(statement::Kind::openpgp_certificate, purpose))
     return usage("an OpenPGP key needs the purpose apt, git, sums or rpm",
                  "choose apt if any apt installation trusts the key");

@@ -6,6 +6,7 @@
 #include "client/home/proposals.h"
 #include "client/rpc/node_connections.h"
 #include "proto/encoding/protocol.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::operations {
 namespace {
@@ -214,7 +215,8 @@ void wait_for_operators(Client& client, const QuorumSnapshot& snapshot, const Si
     bool are_held_back = false;
     for (std::size_t i = 0; i < opened.size(); ++i) {
       OpenCeremony& opening = opened[i];
-      if (opening.waits() && opening.proposal.purpose == "revocation" && !is_last)
+      if (opening.waits() && fits_purpose(statement::Kind::revocation, opening.proposal.purpose) &&
+          !is_last)
         are_held_back = true;
       if (opening.is_led || opening.failure || opening.waits() || are_held_back) continue;
       opening.is_led = true;

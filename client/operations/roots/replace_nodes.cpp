@@ -10,6 +10,7 @@
 #include "client/operations/trust/propose_bundle.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::operations {
 namespace {
@@ -303,7 +304,7 @@ CommandResult<RootsToChange> roots_to_change(const home::Roster& roster,
                    "`quorate status` shows the roots and their members");
   }
   std::stable_partition(out.roots.begin(), out.roots.end(), [](const RootsToChange::Root& root) {
-    return root.record.purpose == "revocation";
+    return fits_purpose(statement::Kind::revocation, root.record.purpose);
   });
   return out;
 }
@@ -362,7 +363,8 @@ CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params)
   QUORATE_TRY(const TypedReplacements typed,
               typed_replacements(client, params.replacements, pinned));
   QUORATE_TRY(const std::set<ed25519::Point> spared, spared_leavers(client, params, typed, pinned));
-  const bool has_bundle_root = std::ranges::count(pinned, "bundle", &EpochRecord::purpose) > 0;
+  const bool has_bundle_root =
+      std::ranges::count(pinned, purpose(statement::Kind::bundle), &EpochRecord::purpose) > 0;
   if (!params.root.empty())
     std::erase_if(pinned,
                   [&](const EpochRecord& candidate) { return candidate.root != params.root; });

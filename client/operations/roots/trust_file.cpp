@@ -8,6 +8,7 @@
 #include "client/operations/roots/succession.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/release.h"
+#include "proto/statement/statement.h"
 #include "proto/x509/encode_certificate_and_crl.h"
 #include "proto/x509/key.h"
 
@@ -47,9 +48,9 @@ CommandResult<std::string> trust_lines(const std::vector<EpochRecord>& roots,
       return usage("the root " + record.root +
                        " has no trust file, because its verifiers use their own key format",
                    "give them what `quorate root show NAME --format F` prints for each root");
-    if (record.purpose == "ssh-host-ca")
+    if (fits_purpose(statement::Kind::ssh_host, record.purpose))
       text += "@cert-authority " + (hosts.empty() ? "*" : hosts) + " ";
-    if (record.purpose == "file") text += signer + " ";
+    if (fits_purpose(statement::Kind::file, record.purpose)) text += signer + " ";
     text += fits_purpose(statement::Kind::cosign, record.purpose)
                 ? public_key_pem(record)
                 : record.public_key().line(record.root) + "\n";
@@ -62,7 +63,7 @@ CommandResult<TrustFile> trust_file(Client& client, const std::string& name,
   TrustFile file;
   QUORATE_TRY(file.roots, roots_to_trust(client, name));
   const std::string& purpose = file.roots.front().purpose;
-  if (!hosts.empty() && purpose != "ssh-host-ca")
+  if (!hosts.empty() && !fits_purpose(statement::Kind::ssh_host, purpose))
     return usage(
         "--hosts is for a root of purpose ssh-host-ca, and this root has another; leave it out");
   if (purpose != x509::root_purpose) {

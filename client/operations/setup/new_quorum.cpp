@@ -16,6 +16,7 @@
 #include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/policy/usual_policy.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::operations {
 namespace {
@@ -137,7 +138,8 @@ class Founding {
     QUORATE_CHECK(exchange_offers());
     if (!is_founded) QUORATE_CHECK(list_founders());
     QUORATE_CHECK(create_roots(is_founded));
-    const EpochRecord& trust = *std::ranges::find(roots_, "bundle", &EpochRecord::purpose);
+    const EpochRecord& trust =
+        *std::ranges::find(roots_, purpose(statement::Kind::bundle), &EpochRecord::purpose);
     QUORATE_TRY(const std::string policy, policy::usual_policy(settings_.domain, min_operators()));
     QUORATE_TRY(const statement::Statement first, changes::first_change(offers_, trust, policy));
     if (!is_founded) {
@@ -392,7 +394,7 @@ class Founding {
           if (is_published) return Done{};
           QUORATE_TRY(const auto requests,
                       fetch_all_waiting(client, [](const auto& root, const auto&) {
-                        return root.purpose == "bundle";
+                        return fits_purpose(statement::Kind::bundle, root.purpose);
                       }));
           const auto same = std::ranges::find_if(requests, [&](const WaitingRequest& candidate) {
             const auto* const bundle =
@@ -410,7 +412,8 @@ class Founding {
                 return not_yet(done.error().what);
             }
           } else if (is_leader()) {
-            const EpochRecord& root = *std::ranges::find(roots_, "bundle", &EpochRecord::purpose);
+            const EpochRecord& root =
+                *std::ranges::find(roots_, purpose(statement::Kind::bundle), &EpochRecord::purpose);
             QUORATE_TRY(const statement::Statement statement,
                         new_statement(root, {statement::Kind::bundle, "", saved_lifetime_s,
                                              statement::Bundle{*payload}}));

@@ -7,6 +7,7 @@
 #include "client/operations/roots/quorum_snapshot.h"
 #include "client/operations/trust/propose_bundle.h"
 #include "platform/text/display.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::operations {
 
@@ -54,7 +55,7 @@ CommandResult<Done> prepare_timer(const ClientOptions& options, const Observer& 
   QUORATE_TRY(const QuorumSnapshot snapshot, take_snapshot(client));
   QUORATE_CHECK(client.learn_roots(snapshot.answers));
   QUORATE_TRY(const std::vector<EpochRecord> roots, client.roots());
-  if (std::ranges::count(roots, "revocation", &EpochRecord::purpose) == 0) {
+  if (std::ranges::count(roots, purpose(statement::Kind::revocation), &EpochRecord::purpose) == 0) {
     Identities all;
     for (const rpc::NodeDescription& answer : snapshot.answers) all.push_back(answer.node.identity);
     QUORATE_CHECK(check_present(client.roster(), snapshot, all,

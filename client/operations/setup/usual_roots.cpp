@@ -13,6 +13,7 @@
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 #include "proto/policy/usual_policy.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::operations {
 namespace {
@@ -183,7 +184,8 @@ CommandResult<Done> sign_first_bundle(Client& client, const Credentials& credent
 CommandResult<Done> set_default_roots(const Client& client, const SetUpRoots& out) {
   std::vector<home::DefaultChange> changes;
   for (const SetUpRoots::Root& root : out.roots) {
-    if (root.record.purpose == "revocation") continue;  // the bundle names it
+    if (fits_purpose(statement::Kind::revocation, root.record.purpose))
+      continue;  // the bundle names it
     const std::string key(home::root_key(root.record.purpose));
     if (!key.empty() && value_of(client.defaults(), key).empty())
       changes.push_back({key, root.record.root});
@@ -208,7 +210,8 @@ CommandResult<Done> write_hand_out(Client& client, const std::string& domain, Se
     if (usual.file.empty()) continue;
     QUORATE_TRY(
         const TrustFile file,
-        trust_file(client, root.record.root, usual.purpose == "ssh-host-ca" ? "*." + domain : ""));
+        trust_file(client, root.record.root,
+                   fits_purpose(statement::Kind::ssh_host, usual.purpose) ? "*." + domain : ""));
     QUORATE_CHECK(write(usual.file, usual.use, file.text));
   }
   return Done{};

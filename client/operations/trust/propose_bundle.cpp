@@ -82,7 +82,8 @@ class PendingBundle {
     std::size_t needed = 1;
     for (const ceremony::EpochRecord& record : known) {
       const auto is_it = [&](const TrustRoot& root) { return root.root_id() == record.root_id(); };
-      if (record.purpose == "bundle" && std::ranges::any_of(contents_.roots, is_it))
+      if (fits_purpose(statement::Kind::bundle, record.purpose) &&
+          std::ranges::any_of(contents_.roots, is_it))
         needed = std::max<std::size_t>(needed, record.members.threshold);
     }
     if (holders >= needed) return Done{};
@@ -103,7 +104,8 @@ class PendingBundle {
       if (!missing()) break;
       if (has_signed(*root)) continue;
       const auto own_record = std::ranges::find_if(known, [&](const ceremony::EpochRecord& record) {
-        return record.purpose == "bundle" && root->root_id() == record.root_id();
+        return fits_purpose(statement::Kind::bundle, record.purpose) &&
+               root->root_id() == record.root_id();
       });
       if (own_record != known.end()) {
         QUORATE_CHECK(sign_with(*own_record));
@@ -155,7 +157,8 @@ class PendingBundle {
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, client_.known_roots().list());
     const bool is_vouched_for = std::ranges::any_of(contents_.roots, [&](const TrustRoot& root) {
       return has_signed(root) && std::ranges::any_of(known, [&](const auto& record) {
-               return record.purpose == "bundle" && root.root_id() == record.root_id();
+               return fits_purpose(statement::Kind::bundle, record.purpose) &&
+                      root.root_id() == record.root_id();
              });
     });
     if (is_vouched_for) return Done{};
@@ -243,7 +246,8 @@ bool is_signed_by_own_root(const attestation::Envelope& envelope,
   const Bytes message = statement::pae(statement::bundle_type, envelope.payload);
   for (const statement::TrustRoot& root : contents.roots) {
     const auto is_it = [&](const EpochRecord& record) {
-      return record.purpose == "bundle" && root.root_id() == record.root_id();
+      return fits_purpose(statement::Kind::bundle, record.purpose) &&
+             root.root_id() == record.root_id();
     };
     const auto holds = [&](const attestation::EnvelopeSignature& signature) {
       return root.check_signature(message, signature.sig).has_value();
@@ -440,7 +444,7 @@ bool could_sign_bundles(const std::set<ed25519::Point>& nodes,
     return nodes.contains(member.identity);
   };
   return std::ranges::any_of(roots, [&](const EpochRecord& root) {
-    return root.purpose == "bundle" &&
+    return fits_purpose(statement::Kind::bundle, root.purpose) &&
            std::ranges::count_if(root.members.members, is_among) >= root.members.threshold;
   });
 }
