@@ -81,7 +81,7 @@ TEST_F(Explain, PendingNamesWhoCanCompleteItAndTheRule) {
 TEST_F(Explain, ApprovedNamesTheProfileAndWhoApproved) {
   approve();
   const Explanation explanation = explained();
-  EXPECT_EQ(word(explanation.decision), "approve");
+  EXPECT_EQ(decision_keyword(explanation.decision), "approve");
   EXPECT_THAT(explanation.approved_by, ElementsAre("erin"));
   EXPECT_THAT(explanation.decision.rule, HasSubstr(": profile release-files"));
 }
@@ -90,7 +90,7 @@ TEST_F(Explain, RefusedNamesTheLineThatDecides) {
   std::get<statement::File>(asked_.body).name_space = "release";
   rewrite();
   const Explanation explanation = explained();
-  EXPECT_EQ(word(explanation.decision), "refuse");
+  EXPECT_EQ(decision_keyword(explanation.decision), "refuse");
   EXPECT_EQ(code(explanation.decision), Code::namespace_not_allowed);
   EXPECT_THAT(explanation.decision.rule, HasSubstr(": file.namespaces"));
 }
