@@ -137,10 +137,10 @@ Result<ceremony::HandoverNote> HandOvers::own_note(const Give& call, std::uint64
   QUORATE_TRY(std::vector<Bytes> parts, own_parts(call.root, change_set));
   if (note.list_roots.size() > ceremony::max_list_roots ||
       note.retirements.size() > ceremony::max_retirements || parts.size() > ceremony::max_parts) {
-    return fail(
-        Code::too_large,
-        "this node's state is too large to hand over: the limit is 64 revocation roots, 64 "
-        "retirements and 1,024 parts; the last resort, --without-handover, loses revocations");
+    return fail(Code::too_large,
+                "this node's state is too large to hand over: the limit is 64 revocation roots, 64 "
+                "retirements and 1,024 parts; the last resort, --without-handover, may lose "
+                "revocations, releases and retirements");
   }
   offered_.clear();
   offered_s_ = now_s;

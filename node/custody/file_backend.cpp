@@ -236,7 +236,8 @@ class FileBackend final : public Backend {
     if (std::filesystem::is_directory(keys_path(directory_), ignored)) return Done{};
     return fail(Code::token_absent,
                 "the folder " + keys_path(directory_).string() +
-                    " is gone: put it back if it was moved or unmounted. If it is lost, replace "
+                    " is gone or inaccessible: check its permissions, and put it back if it was "
+                    "moved or unmounted. If it is lost, replace "
                     "the node; never restore it from a backup");
   }
 

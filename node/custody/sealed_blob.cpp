@@ -43,10 +43,10 @@ Bytes associated_data(ByteView header, const BlobContext& binding) {
 }
 
 Unexpected<Error> damaged(const BlobContext& binding, const std::string& reason) {
-  return fail(Code::blob_damaged, "the sealed " + std::string(name(binding.purpose)) + " blob " +
-                                      reason +
-                                      "; never restore a node from a backup: run `quorate root "
-                                      "repair` for a share, or replace a node that can't start");
+  return fail(Code::blob_damaged,
+              "the sealed " + std::string(name(binding.purpose)) + " blob " + reason +
+                  "; check that the token or key folder is this node's, then run `quorate root "
+                  "repair` for a share, or replace the node; never restore a backup");
 }
 
 // Parses, authenticates and decrypts `blob`. `make` receives the size of the plaintext and returns

@@ -369,7 +369,8 @@ Result<std::optional<Hash>> TrustStore::first_bundle() {
   if (!first)
     return fail(Code::io,
                 "a trust bundle is listed in the node's database but can't be read: the database "
-                "is damaged, or another process changed it; replace the node, and never restore it "
+                "is damaged, or another process changed it; if that recurs after a restart, "
+                "replace the node, and never restore it "
                 "from a backup");
   return std::optional(first->hash);
 }

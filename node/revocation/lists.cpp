@@ -177,15 +177,16 @@ Status check_counts(const Entries& proposed, const std::vector<RevocationEntry>&
   if (!growing.empty() && of_all_roots > max_total) {
     return fail(Code::list_full, "a revocation list and its batches may have at most " +
                                      std::to_string(max_total) +
-                                     " certificates, of all roots together; no more can be revoked "
-                                     "until some expire and a renewed list drops them");
+                                     " certificates, of all roots together; wait until some expire "
+                                     "and a renewed list drops them, or replace the root");
   }
   for (const RootId& root_id : growing) {
     if (proposed.count_certificates(root_id, now_s) <= limits.certificates_of_a_root) continue;
-    return fail(Code::list_full,
-                "at most " + std::to_string(limits.certificates_of_a_root) +
-                    " certificates of root " + to_hex(root_id) +
-                    " can be revoked at a time; no more can be added until some of those expire");
+    return fail(
+        Code::list_full,
+        "at most " + std::to_string(limits.certificates_of_a_root) + " certificates of root " +
+            to_hex(root_id) +
+            " can be revoked at a time; wait until some of those expire, or replace the root");
   }
   return Done{};
 }

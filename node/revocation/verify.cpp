@@ -69,7 +69,8 @@ Result<TrustRoots> named_roots(Rows& rows) {
     if (!row)
       return fail(Code::io,
                   "a trust bundle is listed in the node's database but can't be read: the database "
-                  "is damaged, or another process changed it; replace the node, and never restore "
+                  "is damaged, or another process changed it; if that recurs after a restart, "
+                  "replace the node, and never restore "
                   "it from a backup");
     QUORATE_TRY(const BundleContents bundle, read(*row));
     for (const TrustRoot& root : bundle.roots) {
@@ -88,7 +89,8 @@ Status check_chain(Rows& rows) {
     if (!row)
       return fail(Code::io,
                   "a trust bundle is listed in the node's database but can't be read: the database "
-                  "is damaged, or another process changed it; replace the node, and never restore "
+                  "is damaged, or another process changed it; if that recurs after a restart, "
+                  "replace the node, and never restore "
                   "it from a backup");
     QUORATE_TRY(BundleContents bundle, read(*row));
     if (before) {

@@ -24,9 +24,10 @@ ledger::PackedTexts stored_form(std::span<const AnyText> texts) {
 }
 
 Unexpected<Error> damaged_texts() {
-  return fail(Code::io,
-              "the stored texts of a ledger record are damaged in the node's database; replace the "
-              "node, and never restore it from a backup");
+  return fail(
+      Code::io,
+      "the stored texts of a ledger record are damaged in the node's database; `quorate-node "
+      "ledger erase` drops old texts, damaged ones too; never restore a backup");
 }
 
 Result<std::optional<Bytes>> statement_among(ByteView stored) {

@@ -90,9 +90,10 @@ Result<Buckets::Row> Buckets::read(const std::string& name, const Rate& rate,
   if (!stored) return Row{0, now_ms};
   const auto [owed, seconds, updated_ms] = *stored;
   if (seconds == 0 || seconds > Rate::longest_s || owed > Rate::max_count * seconds * 1000) {
-    return fail(Code::io, "the rate limit bucket " + name +
-                              " in the node's database is damaged; replace the node, and never "
-                              "restore it from a backup");
+    return fail(Code::io,
+                "the rate limit bucket " + name +
+                    " in the node's database is damaged; it only counts requests, and is normally "
+                    "dropped once its period has passed; never restore a backup");
   }
   // The row may have been written under another period, and hence another price. The debt is
   // rescaled, rounding up, so that it represents the same number of tokens.

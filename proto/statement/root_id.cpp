@@ -32,7 +32,7 @@ Result<ssh::PublicKey> ed25519_root(const RootId& root_id) {
   if (!point)
     return fail(Code::unknown_root,
                 "an Ed25519 root is needed here, but the root's id is not an Ed25519 key: it is an "
-                "RSA root, or the id is wrong; choose an Ed25519 root");
+                "RSA root, or the id is wrong");
   return ssh::PublicKey::of(*point);
 }
 

@@ -154,7 +154,8 @@ CommandResult<Done> welcome_members(Client& client, const EpochRecord& record, b
   } else {
     client.observer().warn(
         "warning: the reshare ended with no hand-over, so new members may lack releases, "
-        "revocations and retirements; run `quorate-node list trust` on each, then `quorate revoke "
+        "revocations and retirements; run `quorate-node list trust` on each while it is stopped, "
+        "then `quorate revoke "
         "--renew`, and repeat any retirement");
   }
   undone = republish(client, record);
