@@ -83,7 +83,8 @@ CommandResult<Done> aim_at_further_home(JoinParams& params) {
       (!params.name.empty() && params.name != defaults.name))
     return usage(
         "--also needs --to or --roster, and reuses the name and key with which you joined your "
-        "first quorum");
+        "first quorum",
+        "join a first quorum without --also; with it, leave out --key and any other name");
   QUORATE_TRY(const home::Roster first, home::load_roster(own.roster()));
   QUORATE_TRY(const NodeEntries other, read_node_entries(params.home.roster.front()));
   if (other.quorum.empty() || other.quorum == first.quorum)

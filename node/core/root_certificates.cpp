@@ -20,13 +20,15 @@ Result<openpgp::Certificate> RootCertificates::openpgp_of(const Root& root, std:
 
 Result<revocation::Taken> RootCertificates::take_openpgp(const Publish& call) {
   if (call.payload.size() > openpgp::certificate_limit)
-    return fail(Code::too_large, "a root's OpenPGP certificate must be at most 64 KiB");
+    return fail(Code::too_large,
+                "a root's OpenPGP certificate, with all self-signatures that `quorate root "
+                "certify` has added, must be at most 64 KiB; this one is not published");
   QUORATE_TRY(const openpgp::Packets packets, openpgp::parse_packets(call.payload));
   const auto key = packets.empty() ? std::nullopt : key_in(packets.front());
   if (!key || !call.signatures.empty())
     return fail(Code::malformed,
                 "a published OpenPGP certificate must begin with its public key packet, and have "
-                "no separate signatures");
+                "no separate signatures; the client that sent it is faulty");
   const RootId id = *statement::root_id_of(key->root);
   const Root* const root = roots_.find(id);
   if (root == nullptr ||

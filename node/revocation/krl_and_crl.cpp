@@ -41,8 +41,8 @@ Status check_is_only_newest(const std::vector<IndexedList>& stored,
       stored.front().document != requested.list_document)
     return fail(Code::field_not_allowed,
                 "this node's newest list is " + number +
-                    ", but the CRL request is based on a different revocation list; either the "
-                    "client or this node lacks the latest one");
+                    ", but the CRL request is based on a different revocation list; run `quorate "
+                    "krl make` again, which brings the client and the nodes up to date");
   return Done{};
 }
 
@@ -125,8 +125,8 @@ Result<Recipe> TrustStore::krl_recipe(const Statement& statement) {
             ? "number: this node holds no revocation list of this root to build the KRL from"
             : "number: this node's newest list is " +
                   std::to_string(stored.front().contents.number) +
-                  ", but the KRL request is based on a different revocation list; either the "
-                  "client or this node lacks the latest one");
+                  ", but the KRL request is based on a different revocation list; run `quorate krl "
+                  "make` again, which brings the client and the nodes up to date");
   }
   statement::RootKeys keys;
   QUORATE_TRY(const std::vector<statement::TrustRoot> named, bundle_roots());

@@ -50,7 +50,10 @@ Status Server::listen() {
   acceptor_.non_blocking(true, failed);
   if (!failed)
     acceptor_.set_option(boost::asio::socket_base::enable_connection_aborted(true), failed);
-  if (failed) return fail(Code::io, "the listening socket can't be set up: " + failed.message());
+  if (failed)
+    return fail(Code::io,
+                "the address is bound, but the listening socket's options can't be set: " +
+                    failed.message());
   return Done{};
 }
 

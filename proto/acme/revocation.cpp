@@ -68,8 +68,8 @@ Result<AccountKey> key_before(const AccountKey& next, const KeyChange& change) {
   QUORATE_TRY(const AccountKey named, AccountKey::parse(inner.jwk.value_or("")));
   if (!outer.url.value_or("").ends_with("/key-change") || named.jwk() != next.jwk())
     return fail(Code::requester_not_allowed,
-                "a key change in the revocation request is not a rollover from the old account key "
-                "to the next one");
+                "the ACME server's record of this account's key changes is damaged or forged; tell "
+                "its operator, and revoke with the certificate's own key or `quorate revoke`");
   return old;
 }
 

@@ -281,7 +281,9 @@ Bytes encode(const Proposal& proposal) {
 
 Result<Proposal> decode_proposal(ByteView bytes) {
   if (bytes.size() > largest_proposal) {
-    return fail(Code::too_large, "a ceremony proposal may have at most 32 KiB");
+    return fail(Code::too_large,
+                "a ceremony proposal may have at most 32 KiB; this one is damaged or its sender is "
+                "faulty, so propose the ceremony again");
   }
   encoding::Reader reader(bytes);
   Proposal proposal;

@@ -35,7 +35,7 @@ Unexpected<Error> refused(const Problem& problem, const TokenUri& token) {
     return fail(Code::pin_refused, "the token refused the PIN (" + problem.text + ")");
   }
   const Code code = problem.remedy == Remedy::report ? Code::configuration : Code::token_suspect;
-  return fail(code, "the token answers " + problem.text);
+  return fail(code, "the PKCS#11 token answers " + problem.text);
 }
 
 Result<Site> log_in(void* functions, const TokenUri& token, const Pin& pin, const Module::Use& use,
