@@ -138,6 +138,22 @@ Result<Call> decode_describe(const v1::Describe& message) {
                        .with_all_roots = has_feature(encoding::integrations_feature)});
 }
 
+Result<Call> decode_sign(const v1::SignRequest& sign) {
+  QUORATE_CHECK(check_count(sign.commitments_size(), max_commitments, "commitments"));
+  if (sign.proof() > 1)
+    return fail(Code::malformed,
+                "malformed request: `proof` must be 0 or 1; the client has a bug, or is of a "
+                "newer release");
+  if (sign.brief() > 1)
+    return fail(Code::malformed,
+                "malformed request: `brief` must be 0 or 1; the client has a bug, or is of a "
+                "newer release");
+  QUORATE_TRY(const RootId root, id(sign.root(), "a root id"));
+  return Call(SignCall{wire::copied(sign.request()), root, sign.epoch(),
+                       wire::still_encoded(sign.commitments()), wire::copied(sign.first()),
+                       sign.proof() == 1, sign.brief() == 1});
+}
+
 Result<Call> decode_inbox(const v1::Inbox& message) {
   InboxCall call{wire::copied(message.id()), wire::copied(message.approved())};
   if (message.has_decline())
@@ -351,22 +367,7 @@ Result<Call> decode(const v1::Ask& message) {
       QUORATE_TRY(const RootId root, id(message.commit().root(), "a root id"));
       return Call(Commit{root, message.commit().epoch(), message.commit().count()});
     }
-    case v1::Ask::kSign: {
-      const v1::SignRequest& sign = message.sign();
-      QUORATE_CHECK(check_count(sign.commitments_size(), max_commitments, "commitments"));
-      if (sign.proof() > 1)
-        return fail(Code::malformed,
-                    "malformed request: `proof` must be 0 or 1; the client has a bug, or is of a "
-                    "newer release");
-      if (sign.brief() > 1)
-        return fail(Code::malformed,
-                    "malformed request: `brief` must be 0 or 1; the client has a bug, or is of a "
-                    "newer release");
-      QUORATE_TRY(const RootId root, id(sign.root(), "a root id"));
-      return Call(SignCall{wire::copied(sign.request()), root, sign.epoch(),
-                           wire::still_encoded(sign.commitments()), wire::copied(sign.first()),
-                           sign.proof() == 1, sign.brief() == 1});
-    }
+    case v1::Ask::kSign: return decode_sign(message.sign());
     case v1::Ask::kCeremony: {
       QUORATE_TRY(CeremonyCall step, decode_ceremony(message.ceremony()));
       return Call(std::move(step));

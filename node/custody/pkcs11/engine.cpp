@@ -256,10 +256,10 @@ Engine::Outcome Engine::classify_problem(Job& job, const Problem& problem, const
   }
   if (is_healthy) {
     complain(problem.text + ", although the token can decrypt the node's test value");
-    return {
-        fail(job.declined(),
-             problem.text + ", although the token can decrypt the node's test value; if a share is "
-                            "damaged, run `quorate root repair`, and never restore a backup")};
+    return {fail(job.declined(),
+                 problem.text +
+                     ", although the token can decrypt the node's test value; if a share is "
+                     "damaged, run `quorate root repair`, and never restore a backup")};
   }
   reconnect(problem.text);
   return {fail(Code::token_suspect, problem.text)};
