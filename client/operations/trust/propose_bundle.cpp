@@ -56,8 +56,7 @@ class PendingBundle {
     }
     if (const std::optional<std::string> reason = missing()) {
       auto pending =
-          rejection(CommandCode::pending,
-                    "the trust bundle " + version + " needs more signatures: " + *reason,
+          rejection(CommandCode::pending, "version " + version + " waits: " + *reason,
                     "send this file to the holders of the other roots, who run " + command + "");
       pending.value().file = file_.string();
       return pending;
