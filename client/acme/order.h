@@ -23,8 +23,8 @@ using ValidationResults = std::map<NodeKey, acme::ValidationResult>;
 Bytes encode_results(const ValidationResults& results);
 
 struct OrderValidation {
-  acme::NodeValidation
-      validation;  // with its validation results of the names that are valid so far
+  // Has the node's results for the names that are valid so far.
+  acme::NodeValidation validation;
   std::uint8_t views;
 };
 

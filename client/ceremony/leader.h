@@ -46,8 +46,8 @@ struct Plan {
   Bytes proposal;                           // as administrators signed it
   std::vector<Bytes> administrators;        // their SSHSIG blobs
   std::map<Identifier, std::string> names;  // of every party, by its number, for people
-  Bytes
-      operator_confirmation{};  // counts at every node that lists its signer; at the others it waits
+  // Counts at every node that lists its signer. At the other nodes the ceremony waits.
+  Bytes operator_confirmation{};
   std::set<ed25519::Point> without_share{};  // not asked to deal in a reshare
 };
 

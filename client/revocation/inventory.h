@@ -73,8 +73,9 @@ class Inventory {
     Id id;
     bool is_approval;
     Approval approval;  // for a refusal, only `ledger` is used
-    std::optional<InventoryEntry> certificate =
-        {};  // empty for a refusal or an omitted certificate
+    // Empty for a refusal, and for an approval that the inventory omits: its certificate expired
+    // before `since_s_`, or is not of the kind that this root issues.
+    std::optional<InventoryEntry> certificate = {};
 
     friend auto spilled_fields(Decision& decision) {
       return std::tie(decision.id.first, decision.id.second, decision.is_approval,

@@ -105,8 +105,9 @@ struct RevocationCallbacks {
   // Has the revocation root sign the list. If the nodes refuse, it fails with their code (100 or
   // above).
   std::function<Result<attestation::Envelope>(const NextList&)> sign_list;
-  // Pulls the ledgers and searches all copies. Each call must also search for the names that
-  // earlier calls found. If this is empty, steps 4 and 5 are skipped.
+  // Pulls the ledgers and searches all copies for the revoked people's certificates and other names.
+  // Each call must also search for the names that earlier calls found. If this is empty, `revoke()`
+  // publishes only the goal's entries (it skips steps 4 and 5 above).
   std::function<Result<Found>(const Counted&)> find_certificates = {};
 };
 

@@ -90,8 +90,9 @@ class ConsentCheck {
   Result<std::vector<store::Consent>> administrators(std::string_view name_space, ByteView body,
                                                      const std::vector<Bytes>& signatures) const;
 
-  // Returns the first member of `operators` among the signers, or nothing if the node's own
-  // administrators suffice.
+  // Returns the first signer in `consents` who is in the shared group `operators`. Returns nothing
+  // if there is none, or if `administrators_needed` of the administrators in node.toml signed, so
+  // that the approval does not depend on that group.
   std::optional<std::string> proposer(const std::vector<store::Consent>& consents) const;
 
   // Verifies that this node's own operator signed `id`. Fails with `io`, or with `operator_missing`

@@ -59,8 +59,8 @@ std::vector<std::string> variables_of(const Notification& event);
 // session of its own, the usual signals, and nothing of the node's environment or descriptors.
 
 struct NotifyProgram {
-  std::vector<std::string>
-      command_line;  // a first word without a slash is looked for in the node's PATH
+  // A program's name without a slash is looked up in the node's PATH.
+  std::vector<std::string> command_line;
   std::filesystem::path directory;
   std::vector<std::string> variables;  // beside PATH and LANG
   std::string input;

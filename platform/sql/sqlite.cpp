@@ -137,8 +137,8 @@ class Sqlite::Prepared final : public Statement {
  private:
   Sqlite* database_;
   sqlite3_stmt* statement_;
-  Prepared** cache_slot_ =
-      nullptr;  // where it waits for its next use; gone once the database has moved
+  // Where the statement is cached for its next use. Invalid once the database has moved.
+  Prepared** cache_slot_ = nullptr;
 };
 
 Result<std::unique_ptr<Sqlite>> Sqlite::open(const std::filesystem::path& file, Files& files) {

@@ -1,6 +1,6 @@
 // Tokens differ in the mechanisms and key attributes that they support. `quorate-node init` uses
 // these functions, once per node, to find a wrap mode that works and to create the seal key and the
-// canary.
+// canary: a sealed test value that the node later decrypts to check that the key still works.
 
 #pragma once
 
