@@ -164,7 +164,8 @@ struct RequestValidation {
   std::uint64_t timeout_ms;
 };
 inline constexpr std::size_t validations_per_node = 32;
-// For a signing::Task whose `names` are these validators alone. Gets SignatureCreated or SigningFailed.
+// For a signing::Task whose `names` are these validators alone. Gets SignatureCreated or
+// SigningFailed.
 struct RequestSignature {
   NodeCallId call;
   std::string root;

@@ -17,7 +17,7 @@
 //   /quorate/attestation      POST an envelope once, and show the session's secret from then on
 //   /quorate/token            the same for an envelope whose audience is this site; it counts only
 //                             here
-//   /quorate/certificate      POST an SSH certificate's line and the envelope for it (authorizer.cpp)
+//   /quorate/certificate      POST an SSH certificate's line and its envelope (authorizer.cpp)
 //
 // What the person shows comes in headers, which a proxy passes on; programs may put it into their
 // JSON, under the names in brackets:

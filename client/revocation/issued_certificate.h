@@ -142,8 +142,8 @@ std::uint64_t earliest_end_s(const CertificateFilter& filter, std::uint64_t now_
 struct Selected {
   containers::Sorted<InventoryEntry> shown;  // the matches, earliest expiry first
   std::size_t unconfirmed = 0;               // how many matches are not confirmed
-  // The number of confirmed server and CA certificates that match the filter and that expired within
-  // the last `ending_s` seconds without a renewal. It is 0 if the filter has no `ending_s`.
+  // The number of confirmed server and CA certificates that match the filter and that expired
+  // within the last `ending_s` seconds without a renewal. It is 0 if the filter has no `ending_s`.
   std::size_t lapsed = 0;
 };
 // Returns the certificates that match `filter`. Fails with `io` if the temporary files do.

@@ -92,9 +92,9 @@ struct UnpinnedRoot {
   // single node could invent one.
   bool is_certain;
 };
-// Returns the roots that may sign but are missing from `take_snapshot.roots`. These are the unretired
-// roots that one of their members describes, and the bundle's roots that have a member in `roster`
-// and at least a threshold of members that did not respond.
+// Returns the roots that may sign but are missing from `snapshot.roots`. These are the
+// unretired roots that one of their members describes, and the bundle's roots that have a member in
+// `roster` and at least a threshold of members that did not respond.
 std::vector<UnpinnedRoot> unpinned_roots(const home::QuorumSnapshot& snapshot,
                                          const std::set<ed25519::Point>& roster,
                                          const std::vector<statement::TrustRoot>& bundle_roots);
@@ -105,9 +105,9 @@ struct RevocationCallbacks {
   // Has the revocation root sign the list. If the nodes refuse, it fails with their code (100 or
   // above).
   std::function<Result<attestation::Envelope>(const NextList&)> sign_list;
-  // Pulls the ledgers and searches all copies for the revoked people's certificates and other names.
-  // Each call must also search for the names that earlier calls found. If this is empty, `revoke()`
-  // publishes only the goal's entries (it skips steps 4 and 5 above).
+  // Pulls the ledgers and searches all copies for the revoked people's certificates and other
+  // names. Each call must also search for the names that earlier calls found. If this is empty,
+  // `revoke()` publishes only the goal's entries (it skips steps 4 and 5 above).
   std::function<Result<Found>(const Counted&)> find_certificates = {};
 };
 

@@ -85,7 +85,8 @@ void Follower::on(const EpochAnswered& answered) {
       begin_catching_up();
     }
     // The node may only lack this epoch's transcript. A refusal would exclude it for good, so defer
-    // the refusal, once, and report the node as disconnected until `release_deferred_refusals()` decides.
+    // the refusal, once, and report the node as disconnected until `release_deferred_refusals()`
+    // decides.
     if (refused->code != number(Code::epoch_ahead) && target.were_behind.insert(identity).second) {
       target.deferred_refusals.emplace(identity, *refused);
       dispatch_event(answered.attempt, signing::Lost{refused->node, refused->reason});

@@ -90,8 +90,8 @@ class Guests {
   // Refuses a call that a guest or an invitation token may not make, without side effects. Calls
   // from other clients always pass.
   Answered<Done> check_call_allowed(const ClientCall& incoming, const Now& now) const;
-  // Like `check_call_allowed()`, but also charges the call to the limits of the guest's pass. `Core::handle()`
-  // runs this check on every call before routing it.
+  // Like `check_call_allowed()`, but also charges the call to the limits of the guest's pass.
+  // `Core::handle()` runs this check on every call before routing it.
   Answered<Done> admit(const ClientCall& incoming, const Now& now);
   // Validates a `Visit` and issues a pass. Fails with `provider_pending` while an OIDC provider's
   // keys are being fetched.

@@ -346,8 +346,8 @@ Status RequestValidator::validate_requester(RequestEvaluation& evaluation, const
   return trust_store_.check_revoked(stmt, evaluation.statement_id);
 }
 
-// Runs all checks in the order given in request_validator.h. A reusable earlier approval skips the policy, but
-// never authentication or the requester's revocation check.
+// Runs all checks in the order given in request_validator.h. A reusable earlier approval skips the
+// policy, but never authentication or the requester's revocation check.
 Status RequestValidator::validate_into(RequestEvaluation& evaluation, const Root& root,
                                        const SignCall& call, const Time& time) {
   QUORATE_CHECK(validate_format(evaluation, root, call, time.wall_ms));

@@ -14,8 +14,8 @@
 namespace quorate::policy {
 
 struct Explanation {
-  // As evaluate() gives it; where the request fails before its turn comes, with that code, and `rule`
-  // says that no policy was asked.
+  // As evaluate() gives it; where the request fails before its turn comes, with that code, and
+  // `rule` says that no policy was asked.
   Decision decision;
   std::string request_id;                // in hex; empty where the request can't be read
   std::string requester;                 // empty where nobody is known to ask

@@ -130,8 +130,8 @@ class Policy final : public statement::People {
   // Whether the profile of this hash takes tokens of the requester's OAuth clients.
   bool takes_clients(const ledger::Hash& profile,
                      const statement::VerifiedEvidence& verified) const;
-  // Null unless this root has such a profile, with [profile.acme]: evaluate() then says what is wrong.
-  // It lives as long as this Policy.
+  // Null unless this root has such a profile, with [profile.acme]: evaluate() then says what is
+  // wrong. It lives as long as this Policy.
   const AcmeRules* acme_rules(std::string_view root, std::string_view profile) const;
   const std::vector<oidc::Issuer>& issuers() const;
 

@@ -101,8 +101,8 @@ class Verdicts {
   // Replaces the row that `put()` stored for this leaf.
   Status renew(std::uint64_t leaf, const AnswerRow& row);
 
-  // Records a commitment as spent. `created_s` is the creation time that the nonce pool recorded for
-  // the pair. Fails with `nonce_spent` if the commitment is already recorded.
+  // Records a commitment as spent. `created_s` is the creation time that the nonce pool recorded
+  // for the pair. Fails with `nonce_spent` if the commitment is already recorded.
   //
   // The pool hands out each pair only once, so this is a second line of defense. It catches a
   // machine that was resumed from a memory snapshot, provided that its disk was not restored too.

@@ -1,5 +1,5 @@
-// libpq, loaded only when a URL of PostgreSQL is used. Linked, it would bring itself and all that it
-// needs into every process with a share, also into a node on SQLite.
+// libpq, loaded only when a URL of PostgreSQL is used. Linked, it would bring itself and all that
+// it needs into every process with a share, also into a node on SQLite.
 //
 // Url::parse() loads it, and nothing else here calls libpq without a Url. It is never unloaded.
 // Packages can't see this dependency in the program: `debian/control`, `deploy/portable/bundle` and

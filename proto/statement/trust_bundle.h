@@ -92,9 +92,9 @@ Hash bundle_hash(ByteView payload);
 Status check_follows(const BundleContents& next, const BundleContents& before,
                      ByteView before_payload);
 
-// Whether the signatures over the payload of some bundle meet the update rule of `authority_bundle`, which is
-// that bundle or the one before. Roots are counted, not signatures. `signature_invalid` names the
-// roots that vouched.
+// Whether the signatures over the payload of some bundle meet the update rule of
+// `authority_bundle`, which is that bundle or the one before. Roots are counted, not signatures.
+// `signature_invalid` names the roots that vouched.
 Status check_update(const BundleContents& authority_bundle, ByteView payload,
                     std::span<const Bytes> signatures);
 

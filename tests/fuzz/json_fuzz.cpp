@@ -1,4 +1,5 @@
-// JSON: `read_json()` agrees with the library and with simdjson, and a value has one canonical text.
+// JSON: `read_json()` agrees with the library and with simdjson, and a value has one canonical
+// text.
 
 #include <nlohmann/json.hpp>
 

@@ -34,8 +34,8 @@ struct Signers {
 };
 
 // Has several proposals signed, with one run of ssh-keygen for each key and role, and adds them to
-// `signers.endorsements`. Each comes with the signatures that others have made of it, as far as they are
-// known.
+// `signers.endorsements`. Each comes with the signatures that others have made of it, as far as
+// they are known.
 CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
                                    std::vector<ceremony::call::Open> proposals);
 

@@ -64,8 +64,8 @@ Result<Site> log_in(void* functions, const TokenUri& token, const Pin& pin, cons
 template <typename T>
 using Attempt = Expected<T, std::string>;
 
-// Tests `sealing.wrap_variant` by sealing a canary under `key` and opening it again. Returns `sealing`
-// completed with the canary and, for `rsa_oaep`, the MAC key.
+// Tests `sealing.wrap_variant` by sealing a canary under `key` and opening it again. Returns
+// `sealing` completed with the canary and, for `rsa_oaep`, the MAC key.
 Attempt<Sealing> try_wrap_variant(const Site& site, ObjectHandle key, Sealing sealing) {
   if (mode_of(sealing.wrap_variant) == WrapMode::rsa_oaep) {
     const Answer<Session> session = site.session(sealing);

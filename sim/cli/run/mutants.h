@@ -112,8 +112,8 @@
 // - revoked_approver_counts: the approval of a revoked person counts. It takes approvals and
 //   revocation in one run
 // - revoked_account_orders: a revoked ACME account gets certificates. It takes ACME and revocation
-// - inbox_not_reread: a replica does not read the pending requests that another has stored. It takes
-//   replicas and approvals
+// - inbox_not_reread: a replica does not read the pending requests that another has stored. It
+//   takes replicas and approvals
 // - any_operator_agrees: a node signs a change for any member of `operators`, not only for its own
 // - first_rival_wins: of two entries with one number, a node applies the one that came first
 // - changes_not_handed_over: a new member drops the changes that a hand-over brings
@@ -174,8 +174,8 @@ struct Mutant {
   plant::Bug bug;
   std::set<std::string> properties;  // any of which is a catch
   std::string where;                 // empty: the swarm finds it; otherwise who does
-  // The strategy of the one liar that its runs have, where few seeds would draw what it takes. Empty:
-  // liars and strategies are as the seed draws them.
+  // The strategy of the one liar that its runs have, where few seeds would draw what it takes.
+  // Empty: liars and strategies are as the seed draws them.
   std::string liar{};
 };
 
