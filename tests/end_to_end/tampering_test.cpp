@@ -96,8 +96,9 @@ TEST_F(Tampering, ANodeRefusesToRunOnALedgerWhoseRowsWereChanged) {
   stop_node("alpha");
   keep_copy("as_it_was");
   const std::vector<Edit> edits = {
+      // Byte 54 of a leaf is a high byte of its time, which is zero until the year 2106.
       {"a record edited",
-       {"UPDATE leaf SET data = CAST(substr(data, 1, 57) || x'ffee' || substr(data, 60) AS BLOB)"
+       {"UPDATE leaf SET data = CAST(substr(data, 1, 53) || x'01' || substr(data, 55) AS BLOB)"
         " WHERE number = 3"}},
       {"a record deleted", {"DELETE FROM leaf WHERE number = 2"}},
       {"two records swapped",
@@ -141,9 +142,11 @@ class EachRow {
 
   bool is_noticed() {
     const auto ledger = ledger::Ledger::open(database_, origin_, node_.identity);
-    if (!ledger) return ledger.error().code == Code::ledger_rewritten;
-    const Status whole = (*ledger)->verify_all([](std::uint64_t, std::uint64_t) {});
-    return !whole && whole.error().code == Code::ledger_rewritten;
+    const Status verified = ledger ? (*ledger)->verify_all([](std::uint64_t, std::uint64_t) {})
+                                   : Status(Unexpected(ledger.error()));
+    if (verified) return false;
+    EXPECT_EQ(verified.error().code, Code::ledger_rewritten) << verified.error().message;
+    return true;
   }
   // Whether it is noticed when this is done to the row, and only then.
   bool is_noticed_after(const std::vector<std::string>& statements, std::int64_t row) {
@@ -170,6 +173,13 @@ class EachRow {
   const home::RosterNode& node_;
 };
 
+// An SQL expression for `column` with its first byte changed. Salts and hashes differ in each run,
+// so writing a fixed byte would sometimes change nothing.
+std::string with_other_first_byte(const std::string& column) {
+  return "CAST(iif(substr(" + column + ", 1, 1) = x'01', x'02', x'01') || substr(" + column +
+         ", 2) AS BLOB)";
+}
+
 TEST_F(Tampering, EverySingleRowEditedDeletedOrMovedIsNoticedByTheNode) {
   sign_with_alpha(2);
   stop_node("alpha");
@@ -188,9 +198,8 @@ TEST_F(Tampering, EverySingleRowEditedDeletedOrMovedIsNoticedByTheNode) {
       const std::string update = "UPDATE " + table + " SET ";
       EXPECT_TRUE(each.is_noticed_after(
           {update + column + " = CAST(" + column + " || x'00' AS BLOB) WHERE number = ?1"}, row));
-      EXPECT_TRUE(each.is_noticed_after({update + column + " = CAST(x'0123' || substr(" + column +
-                                         ", 3) AS BLOB) WHERE number = ?1"},
-                                        row));
+      EXPECT_TRUE(each.is_noticed_after(
+          {update + column + " = " + with_other_first_byte(column) + " WHERE number = ?1"}, row));
       EXPECT_TRUE(each.is_noticed_after({"DELETE FROM " + table + " WHERE number = ?1"}, row));
       if (row == rows.back()) continue;
       EXPECT_TRUE(each.is_noticed_after({update + "number = -1000 - ?1 WHERE number = ?1",
