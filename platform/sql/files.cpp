@@ -16,19 +16,18 @@ namespace {
 
 namespace fs = std::filesystem;
 
-Status sync(const fs::path& path, int flags) {
-  const int descriptor = ::open(path.c_str(), flags | O_CLOEXEC);
-  if (descriptor < 0) return fail(Code::io, "can't open " + path.string() + " to sync it to disk");
-  const bool is_durable = ::fsync(descriptor) == 0;
-  (void)::close(descriptor);
-  if (!is_durable)
-    return fail(Code::io, "can't make " + path.string() + " durable: fsync failed; check the disk");
-  return Done{};
+// Describes the system call that has just failed, from `errno`.
+Unexpected<Error> failed_on(const fs::path& path, std::string_view action = "") {
+  const std::string cause = std::generic_category().message(errno);
+  return fail(Code::io, std::string(action) + path.string() + ": " + cause);
 }
 
-Unexpected<Error> failed_on(const fs::path& path) {
-  const int number = errno;
-  return fail(Code::io, path.string() + ": " + std::generic_category().message(number));
+Status sync(const fs::path& path, int flags) {
+  const int descriptor = ::open(path.c_str(), flags | O_CLOEXEC);
+  if (descriptor < 0) return failed_on(path, "can't open ");
+  Status synced = ::fsync(descriptor) == 0 ? Status(Done{}) : failed_on(path, "can't sync ");
+  (void)::close(descriptor);
+  return synced;
 }
 
 class RealFile final : public File {
@@ -78,7 +77,7 @@ class RealFile final : public File {
   }
 
   Status sync() override {
-    if (::fsync(descriptor_) != 0) return failed_on(path_);
+    if (::fsync(descriptor_) != 0) return failed_on(path_, "can't sync ");
     return Done{};
   }
 
@@ -101,12 +100,7 @@ class RealFiles final : public Files {
 
   Status create_private(const fs::path& file) override {
     const int descriptor = ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    if (descriptor < 0) {
-      return fail(
-          Code::io,
-          "can't open " + file.string() +
-              ": is its directory there and writable? If the file exists, it must be writable too");
-    }
+    if (descriptor < 0) return failed_on(file, "can't create or write ");
     (void)::close(descriptor);
     return Done{};
   }
