@@ -10,6 +10,7 @@ import unittest
 
 from certificate_authority import allow_servers, make_old_ca
 from local_quorum import Quorum
+from ports import reserve_port
 
 PROGRAMS = sys.argv.pop(1)
 MEMBERS = "--threshold 2 --members alpha,bravo,charlie,delta"
@@ -213,6 +214,23 @@ class Others(Case):
                      "quorate-node init new --name new --quorum dev --operator ops --listen 127.0.0.1:7201 --custody file"):
             with self.subTest(line):
                 self.fails(f"{line} >/dev/full", 2, "can't write the result")
+
+
+class SettingUpAcme(unittest.TestCase):
+    def test_a_root_that_too_few_nodes_confirm_is_not_reported_as_missing(self):
+        shared = self.enterContext(Quorum(PROGRAMS))
+        self.addCleanup(shared.run, "kill -9 $(cat nodes/?/pid)", None)
+        hosts = ",".join(f"{name}=127.0.0.1:{reserve_port()}" for name in "abc")
+        shared.run(f"""set -e
+            HOME=$PWD quorate setup quorum corp --as olga --domain corp.example --dir nodes --custody file --yes \
+                --node a,b,c --hosts {hosts}
+            quorate root create web --purpose x509-ca --algorithm ed25519 --threshold 2 --members a,b --subject CN=web --scope corp.example
+            quorate-acme init front --url https://acme.corp.example --root web --roster q/client/roster.toml --tls none
+            rm q/client/roots/web.*
+            kill -9 $(cat nodes/b/pid)""")
+        command = "setup acme front/card --url https://acme.corp.example --yes --root"
+        self.assertIn("too few nodes vouch for the root web", shared.json(f"{command} web", 3)["error"]["message"])
+        self.assertIn("quorate setup tls", shared.json(f"{command} absent", 2)["error"]["next"])
 
 
 unittest.main()

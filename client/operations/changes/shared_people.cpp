@@ -117,12 +117,11 @@ CommandResult<ChangeResults> admit_gateway(ChangeSession& session, const std::st
   const Result<policy::GatewayCard> gateway = policy::parse_gateway_card(text);
   if (!gateway) return usage(display(params.operands.front()) + ": " + gateway.error().message);
   Client& client = session.client();
-  const CommandResult<EpochRecord> root = client.root(policy::access_root);
+  const CommandResult<ceremony::EpochRecord> root = client.root(policy::access_root);
+  if (!root && root.error().code != Code::unknown_root) return Unexpected(root.error());
   if (!root || root->purpose != statement::purpose(statement::Kind::access))
-    return usage(
-        "this quorum has no root `access` for gateways, or too few nodes answered to confirm it",
-        "check `quorate status`; if the root is missing, create it once: see " +
-            manual_page("docs/run/upgrade.md"));
+    return usage("this quorum has no root `access` for gateways",
+                 "create it once: see " + manual_page("docs/run/upgrade.md"));
   const std::string policy = session.fetch_policy();
   QUORATE_TRY(const policy::GatewaySections sections,
               policy::gateway_sections(

@@ -62,9 +62,11 @@ CommandResult<ChangeResults> propose_acme(ChangeSession& session, const AcmePara
   policy::AcmeSettings settings = params.settings;
   settings.name = front_end.name;
   settings.host = origin->host;
-  if (const auto root = session.client().root(settings.root); !root || root->terms.empty())
-    return usage("there is no X.509 root " + utf8::printable(settings.root) +
-                     " with a subject and scope among the roots that this home can find",
+  const CommandResult<ceremony::EpochRecord> root = session.client().root(settings.root);
+  if (!root && root.error().code != Code::unknown_root) return Unexpected(root.error());
+  if (!root || root->terms.empty())
+    return usage("this quorum has no X.509 root " + utf8::printable(settings.root) +
+                     " with a subject and scope",
                  "`quorate setup tls` makes one, and --root names another");
   QUORATE_TRY(const ListRoot lists, fetch_lists(session.client(), ""));
 
