@@ -45,6 +45,7 @@ void add_common_options(CLI::App& command, Nodes nodes, Common& common) {
       ->capture_default_str();
   if (nodes == Nodes::of_quorums) return;
   add_list(command, {"--nodes", "ask these nodes only", "A,B,..."}, Need::optional, common.nodes);
+  if (nodes == Nodes::not_selectable) command.get_option("--nodes")->group("");
 }
 
 }  // namespace

@@ -43,10 +43,16 @@ CLI::App& add_group(CLI::App& parent, const std::string& name, const std::string
 void choose(CLI::App& command, Chosen& chosen, std::shared_ptr<Common> common,
             std::function<CommandResult<Exit>(const Common&, const Console&)> run);
 
-// --json and --verbose; with Nodes::asked also --home, --timeout and --nodes.
-// Nodes::home for those that need the home alone; Nodes::of_quorums, with --timeout, where the
-// nodes are those of several homes.
-enum class Nodes { not_contacted, home, of_quorums, contacted };
+// Which shared options a command has besides --json and --verbose.
+enum class Nodes {
+  not_contacted,  // no others
+  home,           // --home
+  of_quorums,     // --home and --timeout; the command contacts the nodes of several homes
+  contacted,      // --home, --timeout and --nodes
+  // Like `contacted`, but --nodes is left out of the help. It is still parsed, so that the command
+  // can refuse it with advice that fits.
+  not_selectable,
+};
 std::shared_ptr<Common> add_common(CLI::App& command, Nodes nodes, double timeout_s = 10);
 // add_common() and choose() in one. Returns the command's arguments, for its flags to fill in.
 template <typename Arguments>

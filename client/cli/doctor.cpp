@@ -61,7 +61,7 @@ void add_doctor(CLI::App& program, Chosen& chosen) {
       "  quorate doctor\n"
       "  checks the home, the nodes, clocks, your rights, policies, roots, timers and dates;\n"
       "  exits with 1 if anything is wrong");
-  choose(command, chosen, add_common(command, Nodes::contacted, 5), run_doctor);
+  choose(command, chosen, add_common(command, Nodes::not_selectable, 5), run_doctor);
 }
 
 }  // namespace quorate::cli

@@ -133,7 +133,7 @@ void add_setup_tls(CLI::App& setup, Chosen& chosen) {
                   "It waits until all other operators have run `quorate approve --all`. The whole "
                   "RSA key exists on this computer while it is being split.");
   auto& arguments =
-      bind_command(command, chosen, run_setup_tls, Nodes::contacted, default_timeout_s);
+      bind_command(command, chosen, run_setup_tls, Nodes::not_selectable, default_timeout_s);
   add_domain(command, arguments.domain);
   add_tls_options(command, arguments);
   add_path(command,
@@ -147,7 +147,7 @@ void add_setup_roots(CLI::App& setup, Chosen& chosen) {
       "  quorate setup roots --domain corp.example --wait\n"
       "  Meanwhile each operator runs: quorate-node accept DIR --all --key KEY");
   auto& arguments =
-      bind_command(command, chosen, run_setup_roots, Nodes::contacted, default_timeout_s);
+      bind_command(command, chosen, run_setup_roots, Nodes::not_selectable, default_timeout_s);
   add_text(
       command,
       {"--domain", "the servers' domain, as in `quorate-node init --usual-profiles`", "DOMAIN"},

@@ -86,7 +86,7 @@ void add_setup_quorum(CLI::App& setup, Chosen& chosen) {
       "All operators run it during one call, and read each other a code. It can be repeated for "
       "seven days. To try it out alone, give --ssh all the machines.");
   auto& params =
-      bind_command(quorum, chosen, run_setup_quorum, Nodes::contacted, default_timeout_s);
+      bind_command(quorum, chosen, run_setup_quorum, Nodes::not_selectable, default_timeout_s);
   add_text(quorum, {"QUORUM", "the quorum's name, which can't be changed later"}, Need::required,
            params.quorum);
   add_text(quorum, {"--domain", "your servers' domain", "DOMAIN"}, Need::required, params.domain);
@@ -107,7 +107,7 @@ void add_setup_quorum(CLI::App& setup, Chosen& chosen) {
                   "  quorate setup node delta.example --as dora --ssh root@delta.example --to LINK",
                   "It writes three cards, and waits until the other operators have admitted you "
                   "and the timer. A reshare then gives the node its shares.");
-  auto& newcomer = bind_command(node, chosen, run_setup_node, Nodes::contacted);
+  auto& newcomer = bind_command(node, chosen, run_setup_node, Nodes::not_selectable);
   add_text(node, {"HOST", "where clients reach it: HOST, or NAME=HOST:PORT"}, Need::required,
            newcomer.host);
   add_text(node, {"--to", "the quorum, as `quorate link` prints it", "LINK"}, Need::required,

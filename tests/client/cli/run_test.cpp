@@ -1,5 +1,6 @@
 // The command line as a person meets it, as far as it needs no node.
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -110,6 +111,16 @@ TEST_F(CommandLine, MistakesOfUsageEndWithTwoAndSayWhatToDo) {
     EXPECT_TRUE(ended.complaints.starts_with("quorate: ")) << name << ended.complaints;
     EXPECT_EQ(ended.out, "") << name;
   }
+}
+
+TEST_F(CommandLine, HelpDoesNotOfferNodesWhereTheCommandRefusesIt) {
+  using ::testing::HasSubstr;
+  using ::testing::Not;
+  for (const char* name : {"quorum", "node", "roots", "tls"})
+    EXPECT_THAT(quorate({"setup", name, "--help"}).out, Not(HasSubstr("--nodes"))) << name;
+  EXPECT_THAT(quorate({"doctor", "--help"}).out, Not(HasSubstr("--nodes")));
+  EXPECT_THAT(quorate({"doctor", "--nodes", "alpha"}).complaints, HasSubstr("leave --nodes out"));
+  EXPECT_THAT(quorate({"status", "--help"}).out, HasSubstr("--nodes"));
 }
 
 TEST_F(CommandLine, WithoutACommandItPrintsItsHelpAndEndsWithTwo) {
