@@ -125,8 +125,8 @@ cli::CommandResult<Done> sign_for(cli::Client& client, const ceremony::EpochReco
   if (target.empty())
     target = file == "-" ? file : file + (call.is_armoured || is_clear ? ".asc" : ".sig");
   const auto overwrite = call.overwrites ? cli::Overwrite::yes : cli::Overwrite::no;
-  if (!check_target(target, overwrite))
-    return cli::usage(target + " exists", "--yes overwrites it, unless it holds a private key");
+  if (const auto checked = check_target(target, overwrite); !checked)
+    return cli::usage(checked.error().what, "--yes overwrites it, unless it holds a private key");
 
   QUORATE_TRY(std::string text, home::read_file(file, statement::largest_statement));
   if (is_clear) text = release::without_trailing_blanks(text);
@@ -365,8 +365,8 @@ cli::CommandResult<bool> sign_as_ssh_keygen(cli::Client& client,
   const cli::SignParams params{request, call.files, call.values['n']};
   for (const std::string& file : call.files) {
     const std::string target = file == "-" ? file : file + ".sig";
-    if (!check_target(target, cli::Overwrite::no))
-      return cli::usage(target + " exists", "remove it first");
+    if (const auto checked = check_target(target, cli::Overwrite::no); !checked)
+      return cli::usage(checked.error().what, "move it away first");
     QUORATE_TRY(const cli::SigningJob job, file_job(client, *record, params, file));
     QUORATE_TRY(const cli::SigningResult result, sign_or_save(client, *record, request, job));
     if (target == "-")

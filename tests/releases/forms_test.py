@@ -37,6 +37,12 @@ class Apt(Case):
         self.sh(self.apt())
         self.sh("rm dists/stable/InRelease; grep -x 'Label: ' dists/stable/Release\n" + self.apt())
 
+    def test_gpg_says_why_it_does_not_overwrite_a_private_key(self):
+        gpg = f"{WRAPPERS}/gpg -u {q.json('root show archive')['openpgp_fingerprint']}"
+        self.sh("ssh-keygen -q -t ed25519 -N '' -f key; date >Release")
+        self.refused(f"{gpg} --yes -abo key Release", "key holds a private key", 2)
+        self.sh("ssh-keygen -y -f key")
+
     def test_the_releases_of_this_machine_and_a_flat_one_are_signed_as_they_are(self):
         self.sh(f"quorate root create mirror --purpose apt {THREE}; quorate root certify mirror Mirror")
         self.sh("quorate root show mirror --format openpgp >mirror.asc; gpg --dearmor <mirror.asc >ring")
