@@ -102,14 +102,14 @@ QUORATE_CODE(pin_refused, 43)
 // Remedy: Unlock it with the security officer's PIN.
 QUORATE_CODE(pin_locked, 44)
 // The token or key folder lacks one of the node's keys.
-// Remedy: Connect the right token. If the key is lost, see docs/run/back-up.md.
+// Remedy: Connect the right token. If the key is lost, see docs/run/replace-a-node.md.
 QUORATE_CODE(key_missing, 45)
 // The token fails or answers too slowly. Status shows `suspect`.
 // Remedy: Check the device. The node reconnects by itself.
 QUORATE_CODE(token_suspect, 46)
 // A stored share or key can't be decrypted.
 // Remedy: For a share, run `quorate root repair ROOT --lost NODE`. Otherwise see
-// docs/run/back-up.md.
+// docs/run/replace-a-node.md.
 QUORATE_CODE(blob_damaged, 47)
 // The token has no free session.
 // Remedy: Check whether another program holds them all.
