@@ -359,8 +359,8 @@ Status Index::read_bucket(const IndexFile& file, std::uint32_t tag,
   crowded_rows_ += rows - std::min(rows, usual_rows);
   if (crowded_rows_ <= rows_per_record * (files_.back().head().end + 10'000)) return Done{};
   return fail(Code::too_large,
-              "the local search index of a ledger has too many colliding entries; it is only a "
-              "cache, and is rebuilt if you delete its folder under audit/index in the home");
+              "the search index of a ledger has too many colliding entries for this search, so "
+              "every record is read instead");
 }
 
 Result<Numbers> Index::find(const revocation::Query& query) const {

@@ -69,7 +69,7 @@ Status check_texts(const Task& task, const prober::Texts& texts, const std::stri
   return fail(Code::proof_absent,
               owner + " has " + std::to_string(count) +
                   (count == 1 ? " TXT record, which is not" : " TXT records, and none is") +
-                  " the proof");
+                  " the value that this challenge requires");
 }
 
 Status check_presented(const Task& task, const prober::Presented& presented,

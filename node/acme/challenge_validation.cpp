@@ -127,7 +127,8 @@ class ChallengeValidation::State {
     left_ms_ = static_cast<std::uint32_t>(
         std::min<std::uint64_t>(deadline_ms_ - now_ms, validation_limit_ms));
     const Result<prober::Answer> answer = prober::decode_answer(bytes);
-    if (!answer) return refuse(prober_fault("gave a malformed answer"));
+    if (!answer)
+      return refuse(prober_fault("sent a malformed response: " + answer.error().message));
     if (!entry.mapped()) return take_connection(*answer);
     switch (*entry.mapped()) {
       case RecordType::caa: return take_caa(*answer);

@@ -139,9 +139,10 @@ Status verify_validation_results(const Evidence& evidence) {
     for (std::size_t index = 0; index < validation.results.size(); ++index) {
       if (node && is_validation_result(*node, id, index, validation.results[index])) continue;
       return fail(Code::signature_invalid,
-                  "the node " + to_hex(validation.node) +
-                      " did not sign its validation result for the name at index " +
-                      std::to_string(index) + " of this order");
+                  "the ACME evidence has an invalid signature of the node " +
+                      to_hex(validation.node) + " on the validation of name " +
+                      std::to_string(index + 1) +
+                      " of the order; place a new order, so that the name is validated again");
     }
   }
   return Done{};

@@ -182,8 +182,9 @@ Status check(std::span<const Entry> entries) {
     if (!has_known_form(entry))
       return fail(Code::malformed,
                   name +
-                      ": the entry's name or fields do not fit its type (person, invitation, claim "
-                      "or policy), or the type is unknown to this release");
+                      ": this entry of the change has a name or field that its type does not "
+                      "allow, or a type that this release does not know; if a newer release wrote "
+                      "the change, upgrade, else propose it again");
     if (entry.type == EntryType::claim && entries.size() > 1)
       return fail(Code::malformed,
                   "a server's claim of an invitation must be the only entry of its change; this is "

@@ -124,7 +124,8 @@ Status check_subject(ByteView subject) {
     return fail(Code::too_large, "a root's subject may have at most 1024 bytes");
   if (check_name_layout(subject) && decoded_name(subject)) return Done{};
   return fail(Code::malformed,
-              "a root's subject must be one distinguished name in DER, of one or more strings");
+              "a root's subject is empty, or is not a DER-encoded distinguished name whose values "
+              "are all strings");
 }
 
 Bytes subject_of(const std::vector<std::string>& organizations, const std::string& common_name) {
