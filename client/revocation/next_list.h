@@ -30,12 +30,12 @@
 
 namespace quorate::revocation {
 
-// When to move X.509 entries into batches. Once a list names a batch, later lists use batches as
-// needed, even with `never`.
+// When a list starts to move its X.509 entries into batches. The value `never` only prevents the
+// first batch: if the previous list already has one, more are added whenever entries do not fit.
 enum class Batching {
-  never,       // some member is not known to support batches
-  for_copies,  // if the certificates of other roots' lists would not fit otherwise
-  always,      // all X.509 entries move into batches
+  never,       // start no batches, because some member is not known to support them
+  for_copies,  // start if the entries copied from other roots' lists would not fit otherwise
+  always,      // move all X.509 entries into batches now
 };
 
 struct ListOptions {

@@ -194,8 +194,8 @@ void Follower::pass_on(const CatchUpEvent& event) {
   names_.insert(catch_up_->met().begin(), catch_up_->met().end());
 }
 
-// Starts the search for a newer epoch. `Search::roster_size` stays 0, so a majority of the roster
-// proves nothing here.
+// Starts the search for a newer epoch. It leaves `Search::roster_size` at 0 (unknown), so `CatchUp`
+// does not accept an epoch merely because most of the roster reports it; its other proofs apply.
 void Follower::begin_catching_up() {
   Search search{record_of(0), {}};
   for (const auto& [identity, name] : names_) search.nodes.push_back(identity);

@@ -70,7 +70,7 @@ class AnyCoordinator {
 
 // If a request takes this long, the rest of the roster is asked whether the root has a newer epoch.
 inline constexpr std::uint64_t poll_others_ms = 1000;
-// How long a completed signature is delayed so that a lagging member can receive its transcript.
+// A finished signature is held back at most this long while a lagging member is sent a transcript.
 inline constexpr std::uint64_t linger_ms = 200;
 
 using Names = std::map<Point, std::string>;  // the nodes that may be called, by identity key

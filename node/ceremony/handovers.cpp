@@ -401,8 +401,8 @@ Answered<Done> HandOvers::finish(const Row& row, const Collection& collection,
     QUORATE_CHECK(write_trusted(collection));
     for (const TakenNote& chosen : collection.notes) {
       at_fault = &chosen;
-      // A part that two notes list is applied twice, because a bundle may fit the chain only on the
-      // second attempt.
+      // Parts are deliberately not deduplicated across notes. A trust bundle that was skipped for
+      // one note may extend the stored chain once a later note has supplied its predecessor.
       for (const encoding::Hash& hash : chosen.note.parts) {
         const auto part = collection.parts.find(hash);
         if (part != collection.parts.end())
