@@ -124,8 +124,16 @@ class People(Case):
     def test_one_command_settles_what_too_few_approved(self):
         self.hire("bob")
         self.d.run("alpha", """sed -i 's/"deploy"/&, "root"/' alpha/policy.toml && quorate-node reload alpha""")
+
+        def approvals_at_alpha():
+            report = self.d.attempt("alice", "quorate audit pull && quorate audit verify").stdout
+            return int(re.search(r"^alpha: \d+ records \((\d+) approved", report, re.MULTILINE)[1])
+
+        before = approvals_at_alpha()
         for pair in ("alpha,bravo", "alpha,charlie"):
             self.ends(1, "bob", f"quorate ssh-cert -n root --nodes {pair}")
+        # The command ends at the other node's refusal, and set_clocks() kills alpha, which may not have stored its approval yet.
+        wait_for("alpha to store both approvals", lambda: approvals_at_alpha() == before + 2)
         self.d.set_clocks(600)
         report = self.verify(1)
         self.assertIn("2 requests are unsettled", report)
